@@ -3,7 +3,7 @@
 //! A read is stale if it returns an older version than one acknowledged before the read began. One write is
 //! older than another if it was acknowledged before the other was sent; for overlapping writes, the cluster's
 //! version order decides. Under last-write-wins with skewed clocks the two orders disagree, and real time
-//! wins, because that is what a user sees.
+//! wins, because that is what a user sees. `Watcher::ended` in `cluster` decides which operations get here.
 //!
 //! ```text
 //! write 1 ├────┤ack

@@ -32,6 +32,7 @@ pub enum Fix {
     ScaleOutSooner,
     RegionFailover,
     Failover,
+    /// Adds a configuration node, which watches the primaries and starts failovers.
     Watcher,
     FastFailover,
     ConfigMajority,

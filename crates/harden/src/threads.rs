@@ -3,7 +3,7 @@
 use crate::{Hardening, Job, Worker};
 use faultline_sweep::pool::Pool;
 
-/// Does all work that has been asked for on `threads` threads. `follow` is called after each run.
+/// Runs a hardening to its end on `threads` threads. `follow` is called after each run.
 pub fn finish(hardening: &mut Hardening, threads: usize, mut follow: impl FnMut(&Hardening)) {
     let new_worker = || {
         let mut worker = Worker::default();

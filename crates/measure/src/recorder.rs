@@ -315,7 +315,7 @@ impl Recorder {
         }
     }
 
-    /// Records an operation that cannot be checked, because its row has no single source of truth. It is
+    /// Records an operation that the checkers skip, such as one whose row has no single source of truth. It is
     /// counted only if it is a whole request.
     pub fn unjudged(&mut self, done: &Completed, is_whole: bool, now: SimTime) {
         self.unchecked += u64::from(done.outcome.is_ok());

@@ -111,8 +111,8 @@ pub(super) fn weigh_pair(
     Some(evaluate(request, both).0)
 }
 
-/// Returns a sentence on the root cause of failed requests if the guarantee is about answering requests, and
-/// otherwise an empty string.
+/// Returns the main cause of failed requests and the advice against it. Empty if there is none, or if the guarantee
+/// is not about answering requests.
 fn failure_cause(promise: Promise, run: &ClusterRun) -> String {
     let blamed = run.most_blamed().filter(|_| promise.is_about_answers());
     let cause = blamed.map(|blamed| {

@@ -27,7 +27,7 @@ impl Listing {
         own.append(&mut moved);
     }
 
-    /// Ends the writes that an entry counts: as lost, or without a cause as expired.
+    /// Forgets an entry. With a `cause`, the writes that it counts are listed as lost.
     pub fn close(&mut self, key: KeyId, entry: u64, cause: Option<LossCause>) {
         let writes = self.counted_by.remove(&(key, entry)).unwrap_or_default();
         self.lost.extend(writes.into_iter().filter_map(|id| Some(((key, id), cause?))));

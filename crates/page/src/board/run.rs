@@ -116,7 +116,8 @@ impl Editor {
         self.show_error(all);
     }
 
-    /// Loads the running scenario and any draft into the editor.
+    /// Loads the running scenario and any draft into the editor. Tries to run a newly opened draft, unless it was
+    /// refused.
     pub(super) fn read(&mut self, all: &BoardEditors) {
         let written_out = |text: &str| start::written_out(text).unwrap_or_default();
         let (running, as_opened) = (&all.running.text, &all.running.as_opened);

@@ -20,8 +20,8 @@ impl Gathered {
         self.rows.extend_from_slice(rows);
     }
 
-    /// Returns the merged rows, sorted and limited: by write count for a top query (ties by key), and in key
-    /// order for a scan.
+    /// Returns the merged rows, sorted and limited: `Top` by write count (ties by key), `SelectTop` by the
+    /// rows' tallies, and all others in key order.
     pub fn finish(self, request: &Request, keys: &KeySpace) -> Vec<Row> {
         let rows = self.rows;
         let rank = |index: usize| match request.kind {
