@@ -36,6 +36,25 @@ fn sources(folder: &Path) -> Vec<(PathBuf, String)> {
 }
 
 #[test]
+fn each_crate_uses_only_those_after_it_in_the_diagram() {
+    let page = fs::read_to_string(root().join("ARCHITECTURE.md")).unwrap();
+    let diagram = page.split("```text\nprograms").nth(1).expect("the diagram").split("```").next().unwrap();
+    let rows = diagram.lines().skip(1).filter_map(|row| row.split_once("  "));
+    let order = Vec::from_iter(rows.flat_map(|(_, names)| names.split('·').map(str::trim)));
+    for (place, name) in order.iter().enumerate() {
+        for used in built_from(name) {
+            assert!(order[place + 1..].contains(&used.as_str()), "{name} uses {used}");
+        }
+    }
+    let left_out = ["setting_derive", "site_server", "test_runs", "test_worlds"];
+    let folders = fs::read_dir(root().join("crates")).unwrap().map(|entry| entry.unwrap().path());
+    for folder in folders.filter(|path| path.is_dir()) {
+        let name = folder.file_name().unwrap().to_str().unwrap();
+        assert!(order.contains(&name) || left_out.contains(&name), "{name} is not in the diagram");
+    }
+}
+
+#[test]
 fn each_module_of_cluster_uses_only_those_before_it() {
     // `message` and `role` are re-exports of `node`. Other re-exports could hide a cycle, so they are not allowed.
     let order = ["message", "role", "building", "measuring", "diagnosing", "script"];
