@@ -7,15 +7,23 @@ use std::path::{Path, PathBuf};
 
 const PROTOCOLS: [&str; 5] = ["sql", "ring", "event_log", "service", "front"];
 
-/// Our crates that a crate is built from, directly or not, by the names of their folders. Its tests may use others.
-fn built_from(name: &str) -> BTreeSet<String> {
+/// Our crates that a crate's manifest names, by the names of their folders. Its tests may use others.
+fn used_by(name: &str) -> Vec<String> {
     let manifest = fs::read_to_string(root().join("crates").join(name).join("Cargo.toml")).expect(name);
     let built = manifest.split("[dev-dependencies]").next().expect("there is a first part");
     let direct = built.lines().filter_map(|line| line.strip_prefix("faultline-")?.split(['.', ' ']).next());
-    direct
-        .map(|name| name.replace('-', "_"))
-        .flat_map(|name| built_from(&name).into_iter().chain([name]))
-        .collect()
+    direct.map(|name| name.replace('-', "_")).collect()
+}
+
+/// Our crates that a crate is built from, directly or not.
+fn built_from(name: &str) -> BTreeSet<String> {
+    let (mut found, mut open) = (BTreeSet::new(), used_by(name));
+    while let Some(name) = open.pop() {
+        if found.insert(name.clone()) {
+            open.extend(used_by(&name));
+        }
+    }
+    found
 }
 
 /// The Rust files in a folder and below it, each with its code without comment lines.
