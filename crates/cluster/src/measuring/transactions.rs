@@ -136,6 +136,9 @@ impl Audit {
         }
         conserved.retain(|(key, _)| scripted.iter().all(|(other, _)| other != key));
         conserved.extend(scripted);
+        // An unfinished design may store no rows yet, and then it has no total to lose.
+        let records = &simulation.blueprint().records;
+        conserved.retain(|(key, _)| records.of(*key).is_some() || !records.copies(*key).is_empty());
         Audit {
             total_at_start: conserved.iter().map(|(_, number)| i64::from(*number)).sum(),
             conserved: Rc::new(conserved.into_iter().map(|(key, _)| key).collect()),

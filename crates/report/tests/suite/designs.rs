@@ -3,6 +3,7 @@
 use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets::PRESETS;
+use faultline_report::brief;
 use faultline_report::run_report::RunReport;
 use faultline_report::table::fault_line;
 use faultline_scenario::design::{Design, draw};
@@ -342,6 +343,20 @@ fn an_empty_board_is_a_design_in_which_nothing_happens() {
     let session = run(drawn(json!({}), json!({}), json!([]), json!([])));
     assert_eq!(session.events(), 0);
     assert_eq!(report(&session)["parts"], json!({}));
+}
+
+#[test]
+fn a_design_that_stores_no_accounts_yet_loses_no_money() {
+    let workload = json!({
+        "data": {"accounts": {"initial": 1_000, "keeps_total": true}},
+        "requests": {"pay": {"steps": ["subtract 10 from accounts[from]", "add 10 to accounts[to]"]}}
+    });
+    for parts in [json!({}), json!({"db": {"database": {}}})] {
+        let session = run(drawn(workload.clone(), parts.clone(), json!([]), json!([])));
+        let told = brief::explained(&session, &RunReport::of(&session, None, None), false);
+        assert!(!told.contains("total"), "{parts}: {told}");
+        assert_eq!(session.clusters()[0].last_audit().total_change, 0, "{parts}");
+    }
 }
 
 #[test]
