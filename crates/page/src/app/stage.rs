@@ -145,7 +145,7 @@ impl App {
                 }
                 <section class="narrator" aria-label={text!("story.title")}>
                     <h3>{ text!("story.title") }</h3>
-                    <Story story={run.story.clone()} explanations={run.explanations.clone()} hues={run.hues.clone()} names={self.player.names.clone()} send={self.send.clone()} />
+                    <Story is_in_outline=true story={run.story.clone()} explanations={run.explanations.clone()} hues={run.hues.clone()} names={self.player.names.clone()} send={self.send.clone()} />
                     { draw(ViolationButton { marks: run.marks.clone(), last_fault_ns: last_begun(&run.faults), send: self.send.clone() }) }
                 </section>
                 if !run.moment.is_finished { <ToTry {things} /> }

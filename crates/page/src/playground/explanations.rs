@@ -18,6 +18,7 @@ pub struct Explanations {
     pub names: Rc<Vec<String>>,
     /// Receives clicks on a cause's button. `None` hides the buttons.
     pub send: Option<Callback<Message>>,
+    pub is_in_outline: bool,
 }
 
 impl View for Explanations {
@@ -28,7 +29,7 @@ impl View for Explanations {
             let harmed = || same.iter().filter(|explanation| !explanation.effects.is_empty());
             html! {
                 <div key={same[0].began_ns.map_or(0, |ns| ns + 1)} class={classes!("of-fault", same[0].began_ns.map(|_| "injected"))}>
-                    <h4>{ unbroken(&same[0].heading) }</h4>
+                    <h4 role={self.heading_role()}>{ unbroken(&same[0].heading) }</h4>
                     // The effects come first, so that no design's effect is pushed out of sight by another's causes.
                     if harmed().next().is_some() {
                         { for same.iter().map(|explanation| self.effect(explanation)) }
@@ -52,6 +53,10 @@ impl View for Explanations {
 }
 
 impl Explanations {
+    fn heading_role(&self) -> Option<&'static str> {
+        (!self.is_in_outline).then_some("none")
+    }
+
     /// Returns the name of an explanation's design in its colour. `None` if the run has only one design.
     fn name(&self, explanation: &Explanation) -> Option<Html> {
         let cluster = usize::from(explanation.cluster);
@@ -93,7 +98,7 @@ impl Explanations {
         let causes = Vec::from_iter(explanation.main_causes().map(cause));
         html! {
             <div class="explanation causes">
-                <h5>{ text!("explanation.why") }if let Some(name) = self.name(explanation) { { " · " }{ name } }</h5>
+                <h5 role={self.heading_role()}>{ text!("explanation.why") }if let Some(name) = self.name(explanation) { { " · " }{ name } }</h5>
                 <ul>{ for causes }</ul>
                 if !explanation.end.is_empty() {
                     <p class="end"><span>{ text!("explanation.end") }{ ": " }</span>{ marked(&unbroken(&explanation.end)) }</p>

@@ -39,6 +39,10 @@ pub struct Props {
     /// Whether to list every event below the explanations, as in print.
     #[prop_or_default]
     pub is_whole: bool,
+    /// Whether the explanations' titles are headings of the page, which needs one of level 3 before them. In a
+    /// figure they are not: it can stand under any heading.
+    #[prop_or_default]
+    pub is_in_outline: bool,
 }
 
 /// The explanations, or all events when expanded. The list scrolls to new events unless the user has scrolled up.
@@ -85,7 +89,7 @@ pub fn Story(props: &Props) -> Html {
         <>
             if props.story.is_empty() && props.explanations.is_empty() { <p class="hint">{ text!("story.nothing") }</p> }
             if !props.explanations.is_empty() && !is_expanded {
-                { draw(Explanations { all: props.explanations.clone(), hues: props.hues.clone(), names: props.names.clone(), send: props.send.clone() }) }
+                { draw(Explanations { all: props.explanations.clone(), hues: props.hues.clone(), names: props.names.clone(), send: props.send.clone(), is_in_outline: props.is_in_outline }) }
             }
             // Scrollable regions must be reachable by keyboard.
             <ol class="story" ref={list} hidden={listed.is_empty()} tabindex="0" aria-label={text!("story.transcript")} {onscroll}>
