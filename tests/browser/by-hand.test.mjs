@@ -212,7 +212,8 @@ test("a run with a script opens by hand", async () => {
 test("a lost write of a large run is followed step by step", long, async () => {
   const { opened, page, hand } = await open("#/s/primary-crash");
   await runToTheEnd(opened);
-  await page.getByRole("listitem").filter({ hasText: /lost/ }).getByRole("button", { name: /^Why\?/ }).first().click();
+  await page.getByRole("button", { name: /see why/i }).click();
+  await page.getByRole("dialog").locator(".evidence-sentence", { hasText: /lost/ }).waitFor();
   await button(hand, "Next").click();
   await hand.getByText(/asks .* to set \w+ to \d+/).waitFor();
   await finish(hand);

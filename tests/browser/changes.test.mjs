@@ -121,7 +121,7 @@ test("a teacher's own lesson is there offline without having been opened, and a 
   await page.getByRole("button", { name: "Load the new version" }).click();
   await title(page, "Corrected").waitFor();
   await seeImage(page);
-  await page.getByText("1 of 2 predictions were right").waitFor();
+  await page.getByText("Right predictions: 1 of 2.").waitFor();
   await opened.close();
   await rm(folder, { recursive: true });
 });

@@ -177,7 +177,7 @@ test("a plan is one package, whose lessons and exercises give one score", long, 
       document.body.innerHTML = '<iframe width="100%" height="860" src="plan/lesson.html"></iframe>';
     }, cmi);
   await launchPlan(ADA);
-  await frame.getByRole("link", { name: /^Go on/ }).click();
+  await frame.getByRole("link", { name: "Start this plan" }).click();
   await predict(frame);
   await frame.getByRole("link", { name: /^Next in your plan/ }).click();
   await frame.getByRole("button", { name: "Show my exercises" }).click();

@@ -25,7 +25,7 @@ for (const [name, screen] of Object.entries(screens)) {
     await first.filter({ hasText: "quorum" }).waitFor();
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await opened.takeScreenshot(`finding-${name}`);
-    await field.fill("no such thing");
+    await field.fill("giraffe soup");
     await page.getByText("Nothing matches these words").waitFor();
 
     // A fault opens its form, a setting leads to where it stands.

@@ -39,7 +39,7 @@ export async function predict(page) {
     await page.getByRole("radio", { name }).nth(place).check();
     await page.getByRole("button", { name: "That is what I expect" }).first().click();
   }
-  await page.getByText("1 of 2 predictions were right").waitFor();
+  await page.getByText("Right predictions: 1 of 2.").waitFor();
 }
 
 /** Fails unless the lesson's image has come. */
