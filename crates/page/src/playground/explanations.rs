@@ -18,6 +18,7 @@ pub struct Explanations {
     pub names: Rc<Vec<String>>,
     /// Receives clicks on a cause's button. `None` hides the buttons.
     pub send: Option<Callback<Message>>,
+    /// Whether screen readers treat the titles as headings.
     pub is_in_outline: bool,
 }
 

@@ -39,8 +39,8 @@ pub struct Props {
     /// Whether to list every event below the explanations, as in print.
     #[prop_or_default]
     pub is_whole: bool,
-    /// Whether the explanations' titles are headings of the page, which needs one of level 3 before them. In a
-    /// figure they are not: it can stand under any heading.
+    /// Whether screen readers treat the explanations' titles as headings of levels 4 and 5. Set this only
+    /// below a heading of level 3, so that the page skips no level.
     #[prop_or_default]
     pub is_in_outline: bool,
 }
