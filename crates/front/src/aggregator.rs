@@ -76,7 +76,7 @@ impl Aggregator {
         let is_open = self.receiver.as_mut().is_some_and(|receiver| receiver.open.remove(ticket).is_some());
         match message {
             _ if is_open && self.worker.takes_messages() => self.worker.on_queue_message(message, ctx),
-            // // Return the message, or it would stay hidden until its time-out. In SQS, this sets its
+            // Return the message, or it would stay hidden until its time-out. In SQS, this sets its
             // visibility time-out to zero.
             Some((number, _)) => ctx.send(self.source[0], FeedMessage::Reject { number, was_begun: false }),
             None => {}
@@ -105,7 +105,7 @@ impl Aggregator {
             let count = Tally(write.value).count() as i32;
             let operand =
                 if write.kind == OperationKind::Add { Operand::Add(count) } else { Operand::Set(count) };
-            // // Workers of other parts use the same operation IDs, so make this one unique.
+            // Workers of other parts use the same operation IDs, so make this one unique.
             self.writer.offer(Request { id: write.id.branch(ctx.id().0.into()), operand, ..write }, ctx);
         }
         let Some(Receiver { queue, open, threads, paused_until }) = &mut self.receiver else { return };

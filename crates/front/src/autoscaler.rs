@@ -230,7 +230,7 @@ impl Autoscaler {
             }
         }
         for _ in self.desired..self.running() {
-            // // Stop a machine that has missed checks first, and otherwise the newest.
+            // Stop a machine that has missed checks first, and otherwise the newest.
             let running = self.machines.iter_mut().filter(|machine| machine.counts());
             if let Some(machine) = running.max_by_key(|machine| (machine.unanswered, machine.ready_at)) {
                 (machine.ready_at, machine.unanswered) = (None, 0);

@@ -56,7 +56,7 @@ impl CacheNode {
             rows: RowCache::new(settings.room),
             behind: behind
                 .map(|behind| WriteBehind::new(Rc::clone(behind), settings.keys, seed, (name, region))),
-            // // Only event log producers need the node ID, and a cache has no producer.
+            // Only event log producers need the node ID, and a cache has no producer.
             through: settings.through.clone().map(|client| {
                 Box::new(ReadThrough::new(Application::new(client, seed, (NodeId(0), name), region)))
             }),
@@ -110,7 +110,7 @@ impl CacheNode {
                 ctx.send(from, FrontMessage::Found { id, cell });
             }
             FrontMessage::Put { id, key, cell } => {
-                // // In a write-behind cache, a cached row is newer than the result of a slow read.
+                // In a write-behind cache, a cached row is newer than the result of a slow read.
                 if self.behind.is_none() || !self.rows.has(key, now) {
                     self.rows.put(key, cell, now);
                 }

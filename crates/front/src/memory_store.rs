@@ -288,7 +288,7 @@ impl MemoryStore {
             self.synced_at = now;
             ctx.disk_sync_background();
         }
-        // // After its own pause, the replica cannot tell whether the primary was silent (Sentinel's TILT
+        // After its own pause, the replica cannot tell whether the primary was silent (Sentinel's TILT
         // mode).
         if now.since(std::mem::replace(&mut self.ticked_at, now)) > PING {
             self.watch = Watch::Alive;
@@ -300,7 +300,7 @@ impl MemoryStore {
         if let (true, Some(pair), Some(peer)) = (self.is_primary, self.pair, self.peer(ctx.id())) {
             ctx.send(peer, FeedMessage::Beat { epoch: self.epoch, sent: self.sent.unwrap_or(0) });
             let has_changed = self.epoch > 0 || !ctx.is_first_start();
-            // // Repeat on every tick, because a restarted caller knows only the initial primary.
+            // Repeat on every tick, because a restarted caller knows only the initial primary.
             for caller in self.settings.callers.iter().filter(|_| has_changed && now >= self.announce_at) {
                 ctx.send(*caller, FrontMessage::Primary { pair });
             }

@@ -185,7 +185,7 @@ impl Queue {
         if self.is_full() || self.unsynced.len() >= UNSYNCED_MAX || ctx.disk_falls_behind() {
             return ctx.send(from, Response::failed(event.id, Cause::Overloaded));
         }
-        // // Time-based numbers exceed any number assigned before a crash.
+        // Time-based numbers exceed any number assigned before a crash.
         self.last_number = ctx.monotonic().0.max(self.last_number + 1);
         if self.takes(event.key) {
             ctx.output(FrontEvent::Logged { key: event.key, content: taken(self.last_number, &event) });

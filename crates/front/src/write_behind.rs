@@ -146,7 +146,7 @@ impl WriteBehind {
     fn take<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let Some(place) = self.held.get_mut(request.key as usize) else { return };
-        // // Time-based versions exceed any version assigned before a crash.
+        // Time-based versions exceed any version assigned before a crash.
         let version = now.0.max(self.last_version + 1);
         let due = match place {
             Some(held) => held.due,
@@ -209,7 +209,7 @@ impl WriteBehind {
     /// Sends a row to the store, once it has a connection.
     fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let Some(sent) = self.sent.get_mut(id.0) else { return };
-        // // The call table has room for every row in flight.
+        // The call table has room for every row in flight.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
         sent.ticket = ticket;
         self.route.send(sent.endpoint, sent.request, ctx);
@@ -236,7 +236,7 @@ impl WriteBehind {
         let sent = self.sent.get(response.id.0).copied()?;
         let is_own =
             self.route.node(sent.endpoint) == from || self.route.is_passed_on(&sent.request, from, &response);
-        // // A late response: the row has been resent, or waits for a retry.
+        // A late response: the row has been resent, or waits for a retry.
         if !is_own || self.calls.remove(sent.ticket).is_none() {
             return None;
         }

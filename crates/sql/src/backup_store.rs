@@ -62,7 +62,7 @@ impl BackupStore {
     pub fn new(settings: Rc<SqlSettings>, backups: Backups) -> BackupStore {
         let shard_backup = |nodes: usize| ShardBackup {
             archive: Archive::default(),
-            // // The last server starts as a replica, if the shard has replicas.
+            // The last server starts as a replica, if the shard has replicas.
             source: nodes - 1,
             asked: None,
             taking: None,

@@ -30,7 +30,7 @@ pub fn topology(settings: &SqlSettings, map: &ShardMap, silent: &[NodeId]) -> To
     let writers = |shard: &ShardEntry| {
         places(if shard.proxies.is_empty() { vec![shard.primary] } else { shard.proxies.clone() })
     };
-    // // A silent replica is replaced by another replica, or else by the primary.
+    // A silent replica is replaced by another replica, or else by the primary.
     let replicas = |shard: &ShardEntry| {
         let others = || shard.nodes.iter().copied().filter(|node| *node != shard.primary);
         let mut instead = others().filter(|node| !silent.contains(node)).cycle();

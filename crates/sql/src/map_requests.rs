@@ -21,7 +21,7 @@ impl MapRequests {
     /// Requests a shard map newer than `version`.
     pub fn ask<P: SqlHost>(&mut self, settings: &SqlSettings, version: u32, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
-        // // Without a configuration service, only an operator changes the map.
+        // Without a configuration service, only an operator changes the map.
         if !settings.config.is_empty() && now.since(self.last) >= REQUESTS_APART {
             self.last = now;
             self.next = (self.next + 1) % settings.config.len();

@@ -388,7 +388,7 @@ impl SqlMessage {
     pub fn transport(&self) -> Transport {
         match self.class() {
             CLASS_REPLICATION => Transport::Stream,
-            // // A query uses a pooled connection. A health check opens its own, and drops it on a time-out.
+            // A query uses a pooled connection. A health check opens its own, and drops it on a time-out.
             _ => Transport::Pooled,
         }
     }

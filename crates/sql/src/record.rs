@@ -104,7 +104,7 @@ impl MySqlDisk {
                 self.push(entry);
             }
             MySqlRecord::Relay(entry) => {
-                // // Recovery repeats a table rebuild in full.
+                // Recovery repeats a table rebuild in full.
                 self.to_recover += 1 + u64::from(entry.rebuilt_rows());
                 self.tables.execute(&entry);
                 self.push(entry);
@@ -113,7 +113,7 @@ impl MySqlDisk {
             MySqlRecord::Checkpoint => self.to_recover = 0,
             MySqlRecord::Epoch(start) => {
                 self.epoch = start.epoch;
-                // // Loading the initial rows has already begun the first epoch.
+                // Loading the initial rows has already begun the first epoch.
                 if self.epochs.last() != Some(&start) {
                     start_epoch(&mut self.epochs, start);
                 }

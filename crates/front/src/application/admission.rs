@@ -79,7 +79,7 @@ impl Application {
 
     /// Queues or refuses a request that has passed the rate limit.
     pub(super) fn take<P: FrontHost>(&mut self, (client, request, steps): Arrival, ctx: &mut Context<P>) {
-        // // A duplicate: the reply to the first request answers both.
+        // A duplicate: the reply to the first request answers both.
         if self.tasks.contains(request.id.0) || self.forks.contains_key(&request.id) {
             return;
         }

@@ -38,7 +38,7 @@ impl Application {
             .nth(cache.into())
             .is_some_and(|cache| cache.caching == Caching::WriteThrough);
         match task.answer {
-            // // After an increment the service does not know the row's new value, so it invalidates.
+            // After an increment the service does not know the row's new value, so it invalidates.
             Some(answer)
                 if through && matches!(task.request.kind, OperationKind::Write | OperationKind::Replace) =>
             {

@@ -66,7 +66,7 @@ impl Application {
 
     /// Fails all calls and cache lookups sent to a process that has died.
     pub fn on_reset<P: FrontHost>(&mut self, from: NodeId, ctx: &mut Context<P>) {
-        // // Remove all lost calls first: a connection freed below is a new one, and its call must survive.
+        // Remove all lost calls first: a connection freed below is a new one, and its call must survive.
         let under_way: Vec<OperationId> = self.calls.iter().copied().collect();
         let lost: Vec<OperationId> =
             under_way.into_iter().filter(|id| self.take_call(*id, from).is_some()).collect();

@@ -124,7 +124,7 @@ impl Application {
                     false => self.conclude(id, Outcome::Failed(cause), ctx),
                 };
             }
-            // // A lock that was not released expires by itself.
+            // A lock that was not released expires by itself.
             _ => {}
         }
         (execution.next, execution.leases.polls) = (execution.next + 1, 0);

@@ -417,7 +417,7 @@ impl Application {
     fn send<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         let (Step::Call(place), Some((_, endpoint))) = (task.step, task.call) else { return };
-        // // The call table has room for every request.
+        // The call table has room for every request.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), id) else { return };
         task.call = Some((ticket, endpoint));
         let mut request = task.request;
@@ -474,10 +474,10 @@ impl Application {
         let (Step::Call(place), Some((ticket, endpoint))) = (task.step, task.call) else { return };
         let place = usize::from(place);
         let route = &self.called[place].route;
-        // // A failure does not identify its attempt, so it can only be attributed to the first.
+        // A failure does not identify its attempt, so it can only be attributed to the first.
         let is_passed_on = route.is_passed_on(&task.request, from, &response)
             || task.attempt == 0 && task.request.is_counter_update() && route.endpoints().contains(&from);
-        // // A late response: the request has moved to another node, or waits for a connection.
+        // A late response: the request has moved to another node, or waits for a connection.
         if route.node(endpoint) != from && !is_passed_on || self.calls.remove(ticket).is_none() {
             return;
         }
@@ -576,7 +576,7 @@ impl Application {
             ctx.set_timer(wait, FrontTimer::Again { id, attempt });
             return;
         }
-        // // One store has or may have the write, so reporting a definite failure would be wrong.
+        // One store has or may have the write, so reporting a definite failure would be wrong.
         let is_done_in_part = task.answer.is_some() || task.may_be_done;
         let outcome = match outcome {
             Outcome::Failed(cause) if is_done_in_part => Outcome::Unknown(cause),

@@ -150,7 +150,7 @@ impl Execution {
                     written: Versioned { value, ..written },
                     overwrote: None,
                 });
-                // // A read with a fencing token changes no value.
+                // A read with a fencing token changes no value.
                 self.has_effect |=
                     (request.precondition, request.operand) != (Precondition::Fenced, Operand::Add(0));
                 written

@@ -52,7 +52,7 @@ impl Application {
                 DeliveryOutcome::Written(_) if fork.is_some() => {
                     self.finish(id, Response::ended(id, Outcome::Ok), ctx)
                 }
-                // // A read reports only the progress of the first sub-count, so this offset would mean
+                // A read reports only the progress of the first sub-count, so this offset would mean
                 // nothing to the user.
                 DeliveryOutcome::Written(_) if sub_count > 0 => {
                     self.on_written(id, Response::ended(id, Outcome::Ok), None, ctx)

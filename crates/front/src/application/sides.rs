@@ -93,7 +93,7 @@ impl Application {
         if self.settings.sides.is_empty() {
             return self.begin(arrival, ctx);
         }
-        // // Consulted services see a request's writes, or its first read if it has no writes.
+        // Consulted services see a request's writes, or its first read if it has no writes.
         let writes: Vec<Request> = arrival.2.iter().flat_map(Steps::writes).copied().collect();
         let first = arrival
             .2

@@ -25,7 +25,7 @@ impl Backend {
     }
 
     pub fn is_usable(&self, settings: &BalancerSettings, now: SimTime) -> bool {
-        // // A single backend is never avoided, because there is no alternative.
+        // A single backend is never avoided, because there is no alternative.
         let fails_count = settings.max_fails > 0 && settings.backends.len() > 1;
         let is_avoided = fails_count && self.fails >= settings.max_fails && !self.is_span_over(settings, now);
         !self.is_off && !self.health.is_out && !is_avoided

@@ -126,7 +126,7 @@ impl Consumer {
         if busy.is_empty() {
             ctx.set_timer(POLL, FrontTimer::Retry);
         }
-        // // Mark all threads first, so that none sees the others as idle.
+        // Mark all threads first, so that none sees the others as idle.
         busy.iter().for_each(|thread| self.set_stage(*thread, PartitionPhase::Queued));
         busy.into_iter().for_each(|thread| self.begin(thread, ctx));
     }

@@ -55,7 +55,7 @@ impl Consumer {
     pub(super) fn release_partition<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let is_first = self.settings.telling == CommitPolicy::First;
         let Some(part) = self.parts.get_mut(partition.into()).filter(|part| part.is_leaving) else { return };
-        // // Events that the committed offset covers must be processed first.
+        // Events that the committed offset covers must be processed first.
         if part.call.is_some()
             || part.is_processing
             || part.is_committing

@@ -254,7 +254,7 @@ impl Consumer {
         ANSWER_SERVICE
     }
 
-    // // Event handlers.
+    // Event handlers.
 
     pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
         self.fetcher.restarted(ctx.incarnation());
@@ -432,7 +432,7 @@ impl Consumer {
         message: impl FnOnce(Ticket) -> FeedMessage,
         ctx: &mut Context<P>,
     ) {
-        // // The table has room for one poll per thread or shard.
+        // The table has room for one poll per thread or shard.
         let Ok(ticket) = self.asked.insert(ctx.monotonic(), partition) else {
             return;
         };
@@ -446,7 +446,7 @@ impl Consumer {
         self.parts.iter().filter(|(_, part)| is_wanted(part)).map(|(_, part)| part.partition).collect()
     }
 
-    // // Routing updates.
+    // Routing updates.
 
     /// Routes writes to the new `primary` of a group of servers after a failover.
     pub fn on_arranged(&mut self, primary: NodeId, servers: (NodeId, NodeId)) {

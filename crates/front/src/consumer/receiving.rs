@@ -62,7 +62,7 @@ impl Consumer {
         let (thread, is_busy) = (part.partition, part.stage == PartitionPhase::Writing);
         part.is_receiving = false;
         if let Some((number, event)) = message {
-            // // Another thread may still be processing an earlier delivery of this message.
+            // Another thread may still be processing an earlier delivery of this message.
             let mut id = event.id.branch(u64::from(ctx.id().0) << 16 | u64::from(thread));
             while self.under_way.contains(id.0) {
                 id = id.branch(0);
@@ -119,7 +119,7 @@ impl Consumer {
     /// Drops the prefetched messages of a queue whose connection has ended. Each thread still finishes its
     /// current message.
     pub(super) fn drop_prefetched<P: FrontHost>(&mut self, queue: NodeId, ctx: &mut Context<P>) {
-        // // These messages are already deleted, so no other worker would get them.
+        // These messages are already deleted, so no other worker would get them.
         if self.settings.telling == CommitPolicy::First {
             return;
         }
@@ -128,7 +128,7 @@ impl Consumer {
         }) {
             let Some(part) = self.parts.get_mut(thread.into()) else { continue };
             report_released(part.events.drain(1..), ctx);
-            // // A message that came over the next connection must be returned.
+            // A message that came over the next connection must be returned.
             part.numbers.split_off(1).into_iter().for_each(|number| self.reject(queue, number, ctx));
         }
     }

@@ -123,7 +123,7 @@ impl Consumer {
     fn send<P: FrontHost>(&mut self, partition: u16, endpoint: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let Some(event) = part.events.front().copied() else { return };
-        // // The table has room for one call per partition.
+        // The table has room for one call per partition.
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
         part.call = Some((ticket, endpoint));
         let route = &mut self.routes[part.store];
@@ -288,14 +288,14 @@ impl Consumer {
             ctx.output(FrontEvent::StoreGone { worker: ctx.id() });
         }
         if matches!(self.settings.source, Source::Queue { .. }) {
-            // // The queue redelivers the message.
+            // The queue redelivers the message.
             report_released(part.events.pop_front(), ctx);
             self.under_way.remove(id.0);
             self.settle(partition, false, ctx);
             return self.advance(partition, ctx);
         }
         if part.is_leaving && self.settings.telling != CommitPolicy::First {
-            // // Drop the event, so that it does not keep an evicted worker from rejoining.
+            // Drop the event, so that it does not keep an evicted worker from rejoining.
             if self.fetcher.member.is_evicted() {
                 part.stage = PartitionPhase::Idle;
             }
@@ -306,7 +306,7 @@ impl Consumer {
             return self.complete_event(partition, ctx);
         }
         let full = SimDuration(self.settings.backoff_first.0.saturating_mul(1 << doublings));
-        // // Wait between half and all of the backoff, so that workers do not retry in step.
+        // Wait between half and all of the backoff, so that workers do not retry in step.
         let wait = full.min(self.settings.backoff_max).scaled(0.5 + 0.5 * ctx.random().unit());
         ctx.set_timer(wait, FrontTimer::Again { id, attempt });
     }

@@ -104,7 +104,7 @@ impl ConfigService {
     pub(super) fn best_candidate(&self, shard: usize) -> Option<(NodeId, Position)> {
         let entry = &self.map().shards[shard];
         let of_shard = || self.health.iter().filter(|health| health.shard == shard);
-        // // If all data is lost, any server will do.
+        // If all data is lost, any server will do.
         let all_empty = self.has_lost_all_data(shard);
         let candidates = of_shard().filter(|health| health.missed == 0).filter_map(|health| {
             let pong = health.answered?;
@@ -162,7 +162,7 @@ impl ConfigService {
         is_planned: bool,
         ctx: &mut Context<P>,
     ) {
-        // // Only a new epoch releases paused servers, so such a failover cannot be cancelled.
+        // Only a new epoch releases paused servers, so such a failover cannot be cancelled.
         let holds = is_planned || self.settings.failover.fencing == Fencing::SemiSync;
         self.failovers[shard].is_reported = false;
         self.failovers[shard].undisputed = self.map().shards[shard].serving && !holds;
@@ -231,7 +231,7 @@ impl ConfigService {
         }
         let until = match self.settings.failover.fencing {
             Fencing::None | Fencing::SemiSync => now,
-            // // The target need not wait for its own lease to expire.
+            // The target need not wait for its own lease to expire.
             Fencing::Lease(_) if self.failovers[shard].lease_holder == Some(target) => now,
             Fencing::Lease(_) => self.failovers[shard].lease_end.max(now),
             Fencing::Shutdown { off_for } => {
@@ -265,7 +265,7 @@ impl ConfigService {
         epoch: u32,
         ctx: &mut Context<P>,
     ) -> NodeId {
-        // // Keep the target if it is the primary, however old its last answer, or if fencing powers off the
+        // Keep the target if it is the primary, however old its last answer, or if fencing powers off the
         // other machines.
         let is_fixed = self.failovers[shard].restores.is_some();
         let stays = is_fixed || target == self.map().shards[shard].primary || self.shuts_down();
@@ -313,7 +313,7 @@ impl ConfigService {
         let answered =
             self.health.iter().find(|health| health.node == target).and_then(|health| health.answered);
         let has_begun = answered.is_some_and(|pong| pong.primary && pong.epoch == epoch);
-        // // The target may since have lost its disk or its unsynced writes.
+        // The target may since have lost its disk or its unsynced writes.
         let has = answered.filter(|pong| pong.initialised).map(|pong| pong.position);
         let is_behind =
             self.best_candidate(shard).is_some_and(|(best, most)| best != target && Some(most) > has);

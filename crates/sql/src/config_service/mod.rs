@@ -401,7 +401,7 @@ impl ConfigService {
                     self.retry_promotion(shard, target, epoch, since, ctx)
                 }
                 Phase::Holding { epoch, .. } => self.ask_to_hold(shard, epoch, ctx),
-                // // Another server will restore the shard.
+                // Another server will restore the shard.
                 Phase::Restoring { target, .. } if self.missed(target) >= threshold => {
                     self.failovers[shard].phase = Phase::Watched;
                 }
@@ -453,7 +453,7 @@ impl ConfigService {
         if from == primary {
             let is_primary = pong.primary && pong.epoch == epoch;
             match phase {
-                // // The primary restarted and awaits its role, or it began an epoch that a former leader
+                // The primary restarted and awaits its role, or it began an epoch that a former leader
                 // never saw.
                 Phase::Watched if (!pong.primary || pong.epoch > epoch) && serving => self.begin(shard, ctx),
                 Phase::Intent { target, .. } | Phase::Fencing { target, .. }

@@ -90,7 +90,7 @@ impl ConfigService {
             if entry.switches_over && (is_dead || waited >= self.settings.failover.switchover_max) {
                 self.failure = self.awaited_by_promotion(shard).map(Failure::Silent);
                 ctx.output(SqlEvent::SwitchoverGivenUp { shard: shard as u8 });
-                // // If the old primary does not answer, a failover follows.
+                // If the old primary does not answer, a failover follows.
                 self.request_promotion(shard, primary, epoch, ctx);
             } else if entry.switches_over || waited < self.settings.failover.health_timeout {
                 self.ask_to_hold(shard, epoch, ctx);
@@ -124,7 +124,7 @@ impl ConfigService {
         };
         health.held = (epoch, is_executed);
         health.answered = Some(pong);
-        // // This reply also answers the outstanding health checks, whose own replies may be older.
+        // This reply also answers the outstanding health checks, whose own replies may be older.
         health.answered_round = self.round;
         if std::mem::take(&mut health.missed) > 0 {
             ctx.output(SqlEvent::HealthCheckAnswered { node: from });
@@ -173,7 +173,7 @@ impl ConfigService {
                 chosen = (has, health.node);
             }
         }
-        // // Once all servers have answered, waiting cannot bring back a lost disk.
+        // Once all servers have answered, waiting cannot bring back a lost disk.
         let is_enough = all_hold || unknown <= self.settings.confirmations();
         (is_enough && chosen.0 == most).then_some(chosen.1)
     }

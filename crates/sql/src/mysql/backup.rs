@@ -22,7 +22,7 @@ impl MySql {
             return;
         }
         let end = self.executed;
-        // // A store that is ahead of this server was filled by another server.
+        // A store that is ahead of this server was filled by another server.
         let is_ahead = |after: Position| after > end;
         let follows = |after: Position| {
             is_prefix(after, &self.epochs, end.sequence) && after.sequence + 1 >= self.log.first()
@@ -30,7 +30,7 @@ impl MySql {
         match after {
             Some(after) if is_ahead(after) || follows(after) => {
                 let upto = end.sequence.min(after.sequence + BACKUP_ENTRIES);
-                // // Empty if the store is ahead.
+                // Empty if the store is ahead.
                 let entries = self.logged_between(after.sequence + 1, if is_ahead(after) { 0 } else { upto });
                 ctx.send(store, SqlMessage::BackupEntries { entries, end: end.sequence });
             }

@@ -104,7 +104,7 @@ impl Pipeline {
 impl MySql {
     /// Starts a write as soon as its row lock is granted.
     pub(super) fn lock_and_write<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
-        // // The server's state may have changed while the write waited for a page.
+        // The server's state may have changed while the write waited for a page.
         if let Some(cause) = self.refusal_cause(&query, ctx.clock()) {
             self.refuse(&query, cause, ctx);
             return;
@@ -375,7 +375,7 @@ impl MySql {
                         ..Response::ok(query.request.id, entry.cell.content, 0)
                     }
                 } else {
-                    // // Another server may be primary by now, and lack this write.
+                    // Another server may be primary by now, and lack this write.
                     Response::unknown(query.request.id, Cause::LeaseLost)
                 };
                 self.send_reply(query, response, ctx);

@@ -103,7 +103,7 @@ impl Holder for MySql {
         }
         match medium {
             Medium::Memory => {
-                // // A primary's uncommitted transactions can still be abandoned.
+                // A primary's uncommitted transactions can still be abandoned.
                 let custody = if self.is_primary() { Custody::InTransit } else { Custody::Unapplied };
                 visit_rows(MySql::pending(self), custody, visit);
                 let waiting =

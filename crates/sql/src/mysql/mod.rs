@@ -558,7 +558,7 @@ impl MySql {
                 }
                 let silent = ctx.monotonic().since(self.source_heard) > SOURCE_SILENT_AFTER;
                 if matches!(self.role, ReplicationRole::Replica { source: Some(_) }) && silent {
-                    // // The reply also restarts a snapshot copy that got stuck.
+                    // The reply also restarts a snapshot copy that got stuck.
                     self.connect(ctx);
                 }
                 ctx.set_timer(SOURCE_CHECK_EVERY, SqlTimer::SourceCheck);

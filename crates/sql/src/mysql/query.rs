@@ -83,9 +83,9 @@ impl MySql {
             if !self.is_primary_of(query.epoch) {
                 return Some(Cause::NotPrimary);
             }
-            // // An abort only frees locks, which a paused primary needs in order to drain.
+            // An abort only frees locks, which a paused primary needs in order to drain.
             if self.is_held() && request.kind != OperationKind::Abort {
-                // // A proxy learns the reason from a newer map.
+                // A proxy learns the reason from a newer map.
                 return Some(if query.is_direct() { Cause::NotPrimary } else { Cause::StaleMap });
             }
             if !self.holds_lease(now) {
@@ -352,7 +352,7 @@ impl MySql {
         }
     }
 
-    // // Lag probes.
+    // Lag probes.
 
     pub fn on_lag_probe<P: SqlHost>(&mut self, proxy: NodeId, ctx: &mut Context<P>) {
         if self.is_recovering() || self.is_restoring() {

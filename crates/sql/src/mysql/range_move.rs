@@ -140,7 +140,7 @@ impl MySql {
         range: KeyRange,
         ctx: &mut Context<P>,
     ) {
-        // // A delayed message can belong to an attempt that has ended.
+        // A delayed message can belong to an attempt that has ended.
         if !self.is_primary()
             || self.is_recovering()
             || self.schema_change.is_some()
@@ -258,7 +258,7 @@ impl MySql {
         let upto = end.min(after + REPLAY_ENTRIES).max(after.min(end));
         let in_log = after + 1 >= self.log.first() && after <= end;
         let entries = in_log.then(|| {
-            // // The target serves nothing until it has the whole range, so a transaction can be split into
+            // The target serves nothing until it has the whole range, so a transaction can be split into
             // rows.
             let mut rows = Vec::new();
             for entry in (after + 1..=upto).filter_map(|sequence| self.log.get(sequence)) {
@@ -286,7 +286,7 @@ impl MySql {
         upto: Option<u64>,
         ctx: &mut Context<P>,
     ) {
-        // // A delayed message can belong to a move that has ended, and must not overwrite a range that this
+        // A delayed message can belong to a move that has ended, and must not overwrite a range that this
         // shard already owns. A restarted server must first learn its range.
         let is_own = self.range.is_some_and(|own| own.contains(range.from) || own.contains(range.to));
         let is_over = (id, 0) <= self.over;
@@ -381,7 +381,7 @@ impl MySql {
         import.asked = None;
         import.copy_from = next;
         import.rows += rows.len() as u32;
-        // // Later writes are replayed on top of the copied rows.
+        // Later writes are replayed on top of the copied rows.
         import.after.get_or_insert(sequence);
         import.arrived = rows.iter().map(|(key, cell)| (*key, Change::Import, *cell)).collect();
         self.process_arrived(ctx);
@@ -395,7 +395,7 @@ impl MySql {
         };
         import.asked = None;
         let Some(entries) = entries else {
-            // // The source's binlog no longer reaches back far enough, so the copy restarts.
+            // The source's binlog no longer reaches back far enough, so the copy restarts.
             import.copy_from = Some(0);
             import.after = None;
             import.rows = 0;
@@ -451,7 +451,7 @@ impl MySql {
         }
     }
 
-    // // Cleanup of rows that moved away.
+    // Cleanup of rows that moved away.
 
     /// Schedules the removal of rows outside the shard's key range.
     pub(super) fn clean_up<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
@@ -470,7 +470,7 @@ impl MySql {
         };
         self.cleanup.from = None;
         if !self.is_primary() || self.import.is_some() || self.schema_change.is_some() || !self.knows_range {
-            // // Cleanup restarts on the next primary, or when the copy ends.
+            // Cleanup restarts on the next primary, or when the copy ends.
             return;
         }
         if self.executed.sequence < self.cleanup.after || self.is_held() {

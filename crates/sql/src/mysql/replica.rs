@@ -137,13 +137,13 @@ impl MySql {
             }
         }
         if self.settings.replication == Replication::Asynchronous {
-            // // No commit waits for this fsync.
+            // No commit waits for this fsync.
         } else if self.logged_to() > before {
             ctx.disk_sync_file(BINLOG, SqlToken::BinlogSynced { sequence: self.logged_to() });
         } else {
             self.acknowledge(ctx);
         }
-        // // Only the last batch of a reply triggers another pull. Otherwise each batch would fetch the rest
+        // Only the last batch of a reply triggers another pull. Otherwise each batch would fetch the rest
         // again.
         let answered_to = self.pulled + BATCHES_PER_PULL * BATCH_ENTRIES;
         if before < answered_to && answered_to <= self.logged_to() {
@@ -186,7 +186,7 @@ impl MySql {
                 self.fresh_at = self.fresh_at.max(local_time);
             }
             self.pull_if_behind(ctx);
-            // // The last acknowledgement may have been lost, with no new transaction since.
+            // The last acknowledgement may have been lost, with no new transaction since.
             self.acknowledge(ctx);
         }
     }
@@ -259,7 +259,7 @@ impl MySql {
         }
         taken.state = ApplyState::Done;
         self.applying.busy -= 1;
-        // // Start the transactions that waited only for this one.
+        // Start the transactions that waited only for this one.
         for next in at + 1..self.applying.taken.len() {
             let (all, taken) = (&self.applying.taken, &self.applying.taken[next]);
             if taken.state == ApplyState::Waits && !all.range(..next).any(|earlier| taken.waits_for(earlier))
@@ -288,13 +288,13 @@ impl MySql {
 
     /// Discards all applier work in flight, because the log is being replaced.
     pub(super) fn stop_appliers(&mut self) {
-        // // Tokens of the old log must never match those of the new one.
+        // Tokens of the old log must never match those of the new one.
         self.applying.generation_base += 1 << 48;
         self.applying.taken.clear();
         self.applying.busy = 0;
     }
 
-    // // Snapshots.
+    // Snapshots.
 
     pub fn on_snapshot_offer<P: SqlHost>(
         &mut self,

@@ -25,7 +25,7 @@ impl MySql {
             round,
             primary: self.is_primary(),
             epoch: self.epoch,
-            // // A paused primary starts no new transactions, but those in flight may still commit.
+            // A paused primary starts no new transactions, but those in flight may still commit.
             position: self.pipeline.last().filter(|_| self.is_held()).unwrap_or(self.received()),
             has_source: self.source().is_some(),
             initialised: !self.epochs.is_empty()
@@ -50,7 +50,7 @@ impl MySql {
         is_planned: bool,
         ctx: &mut Context<P>,
     ) {
-        // // In a planned switchover, replicas keep acknowledging so that the primary can finish its commits.
+        // In a planned switchover, replicas keep acknowledging so that the primary can finish its commits.
         if self.is_primary() || !is_planned {
             self.held_until = self.held_until.max(epoch);
         }
@@ -75,7 +75,7 @@ impl MySql {
             self.promoting = Some((config, epoch));
             return;
         }
-        // // The server may have lost its disk since it reported its position.
+        // The server may have lost its disk since it reported its position.
         if self.received() < at_least {
             return;
         }
@@ -192,7 +192,7 @@ impl MySql {
         }
         self.map_version = version;
         if self.settings.failover.fencing == Fencing::SemiSync && !entry.serving && !entry.switches_over {
-            // // A restart may have cleared the pause.
+            // A restart may have cleared the pause.
             self.held_until = self.held_until.max(entry.epoch + 1);
         }
         self.knows_range = true;
@@ -205,7 +205,7 @@ impl MySql {
             let has = |range: KeyRange| {
                 entry.range.is_some_and(|own| own.contains(range.from) && own.contains(range.to))
             };
-            // // A range move is over once the map shows its result.
+            // A range move is over once the map shows its result.
             if self.import.as_ref().is_some_and(|import| has(import.range())) {
                 self.import = None;
             }
@@ -217,7 +217,7 @@ impl MySql {
         if entry.primary == ctx.id() || entry.epoch < self.epoch {
             return;
         }
-        // // A restore continues until another server becomes primary.
+        // A restore continues until another server becomes primary.
         if self.point_in_time.is_some() && entry.epoch == self.epoch {
             return;
         }
@@ -268,7 +268,7 @@ impl MySql {
         if self.is_primary() && !self.is_recovering() {
             let now = ctx.clock();
             if self.holds_lease(now) {
-                // // Wake up in time to report the expiry promptly.
+                // Wake up in time to report the expiry promptly.
                 wait = wait.min(self.lease_until.since(now));
             } else {
                 wait = wait.min(LEASE_RETRY_EVERY);

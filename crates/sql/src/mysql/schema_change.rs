@@ -524,7 +524,7 @@ impl MySql {
             }
             Some((missing, upto)) if missing > 0 => self.begin_replay(missing, upto, ctx),
             _ => {
-                // // The ghost table is inconsistent, so start over.
+                // The ghost table is inconsistent, so start over.
                 self.create_ghost(ctx);
                 self.serve_table_queue(ctx);
             }

@@ -97,14 +97,14 @@ impl MySql {
             return;
         }
         self.subscribers[at].snapshot = None;
-        // // On a slow link, a replica hears nothing while a batch is in transit, and requests it again.
+        // On a slow link, a replica hears nothing while a batch is in transit, and requests it again.
         let Subscriber { sent, sending_until, .. } = self.subscribers[at];
         if position.sequence < sent
             && sending_until.is_some_and(|until| ctx.monotonic() < until + REPEATED_WITHIN)
         {
             return;
         }
-        // // Heartbeats and pulls delayed by a partition or a pause all arrive at once.
+        // Heartbeats and pulls delayed by a partition or a pause all arrive at once.
         if end > position.sequence + BATCH_ENTRIES {
             let (now, last) = (ctx.monotonic(), &mut self.subscribers[at].long_pull);
             if last.is_some_and(|(from, then)| from == position && now.since(then) < REPEATED_WITHIN) {
@@ -148,7 +148,7 @@ impl MySql {
         if !self.is_primary() {
             return;
         }
-        // // The dump thread may have been woken during an earlier term as primary.
+        // The dump thread may have been woken during an earlier term as primary.
         let upto = upto.min(self.pipeline.shippable(self.settings.storage.binlog_sync, self.logged_to()));
         self.pipeline.dumped = self.pipeline.dumped.max(upto);
         for at in 0..self.subscribers.len() {
@@ -157,7 +157,7 @@ impl MySql {
                 continue;
             }
             let (node, first) = (subscriber.node, subscriber.sent + 1);
-            // // A replica that is far behind has been sent all that it can take, and pulls the rest.
+            // A replica that is far behind has been sent all that it can take, and pulls the rest.
             if upto - first >= BATCH_ENTRIES {
                 continue;
             }
@@ -179,7 +179,7 @@ impl MySql {
             return;
         }
         let (epoch, sequence) = (self.epoch, self.pipeline.dumped);
-        // // A replica that has everything sent so far is only as fresh as the first unsent commit.
+        // A replica that has everything sent so far is only as fresh as the first unsent commit.
         let unsent = self.log.get(sequence + 1).filter(|_| sequence < self.pipeline.dump_woken);
         let local_time = unsent.map_or(ctx.local_time(), |entry| entry.committed_at);
         for subscriber in &self.subscribers {

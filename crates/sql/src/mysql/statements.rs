@@ -142,7 +142,7 @@ impl MySql {
 
     pub(super) fn run_statement<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
         let (request, now) = (query.request, ctx.monotonic());
-        // // The server's state may have changed while the statement waited for a page or the table.
+        // The server's state may have changed while the statement waited for a page or the table.
         if let Some(cause) = self.refusal_cause(&query, ctx.clock()) {
             return self.refuse(&query, cause, ctx);
         }
@@ -203,7 +203,7 @@ impl MySql {
             statement.check_at = Some(now + chosen.deadlock_timeout);
             ctx.set_timer(chosen.deadlock_timeout, SqlTimer::LockWait { transaction: id });
         }
-        // // The sweep catches longer time-outs, so that no timer stays queued for long.
+        // The sweep catches longer time-outs, so that no timer stays queued for long.
         if timeout < SWEEP_EVERY {
             ctx.set_timer(timeout, SqlTimer::LockWait { transaction: id });
         }

@@ -73,7 +73,7 @@ impl QueryProxy {
             if self.buffers[shard].is_overdue(now, &settings) {
                 self.end_buffering(shard, ctx);
             } else if settings.planned_only {
-                // // A multi-shard read may have moved to another buffer, and freed its drain slot here.
+                // A multi-shard read may have moved to another buffer, and freed its drain slot here.
                 self.drain_buffer(shard, ctx);
             }
         }
@@ -104,7 +104,7 @@ impl QueryProxy {
                     let part = Part::first(ticket, shard as u16, 0, round);
                     self.retry(part, ctx);
                 }
-                // // The query has timed out, or another shard's buffer has released it.
+                // The query has timed out, or another shard's buffer has released it.
                 None => self.buffers[shard].finish_draining(),
             }
         }

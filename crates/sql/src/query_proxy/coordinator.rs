@@ -251,7 +251,7 @@ impl QueryProxy {
         }
         let part = Part::first(Ticket::default(), to.shard, 0, 0);
         let statement = request.transaction_id().filter(|_| is_awaited).map(|id| (id, request.id));
-        // // The table has room for one call and one abort per transaction and shard.
+        // The table has room for one call and one abort per transaction and shard.
         if let Ok(ticket) = self.sent.insert(now, Sent { part, proxy: to.node, statement }) {
             self.send(to.node, shard, ticket, (request, self.sent.timeout()), ctx);
         }
@@ -309,7 +309,7 @@ impl QueryProxy {
         let next = transaction.participants.get(answers.len()).copied().filter(|_| is_best_effort);
         let has_committed = |answer: &Response| answer.outcome.is_ok() && answer.result.version != 0;
         match (sent, failure) {
-            // // One shard that knows of the commit is enough. An abort is certain only if all shards report
+            // One shard that knows of the commit is enough. An abort is certain only if all shards report
             // it.
             (Status, _) => {
                 let outcomes =

@@ -546,7 +546,7 @@ impl QueryProxy {
                     ctx.output(SqlEvent::BreakerOpened { shard, node });
                 }
             }
-            // // The shard responded, so its refusal does not count as a failure.
+            // The shard responded, so its refusal does not count as a failure.
             Outcome::Failed(_) => {}
         }
     }

@@ -237,7 +237,7 @@ impl ShardProxy {
             && pinned_at.is_none()
             && !request.is_abort()
         {
-            // // One of the two proxies has a stale map. The query proxy will retry.
+            // One of the two proxies has a stale map. The query proxy will retry.
             if stamp > own_stamp {
                 self.request_map(ctx);
             }
@@ -267,7 +267,7 @@ impl ShardProxy {
         }
         if request.is_write() && !self.settings.cache.ignores_writes {
             self.cache.invalidate(request.key);
-            // // Later reads must not share the result of a read that began before this write.
+            // Later reads must not share the result of a read that began before this write.
             self.stop_following(request.key, ctx);
         } else if self.is_cacheable(&request) && self.serve_from_cache_or_coalesce(&query, ctx) {
             return;
@@ -480,7 +480,7 @@ impl ShardProxy {
             let primary = self.entry().primary;
             self.map = map;
             if self.entry().primary != primary {
-                // // Positions reported under the old primary no longer apply.
+                // Positions reported under the old primary no longer apply.
                 for backend in &mut self.backends {
                     backend.executed = 0;
                     backend.lag = None;
