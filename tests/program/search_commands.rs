@@ -18,6 +18,15 @@ fn answer(arguments: &[&str], code: i32) -> Value {
 }
 
 #[test]
+fn the_help_names_every_kind_of_fault_that_the_search_can_inject() {
+    let kinds = "Kinds: crash, kill, pause, cut, one-way-cut, loss, slow, clock, spike, disk-lost.";
+    for command in ["break", "harden"] {
+        let help = out(&faultline(&[command, "--help"]));
+        assert!(help.contains(kinds), "{help}");
+    }
+}
+
+#[test]
 fn what_it_writes_fails_its_check_with_the_same_trace_hash_whatever_the_jobs() {
     let scratch = Scratch::new("break");
     let (design, found) = (saved(&scratch, "Semi-sync"), scratch.path("found.json"));

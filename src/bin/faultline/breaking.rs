@@ -8,7 +8,7 @@ use super::{exit_code, jobs_parser, output};
 use clap::{Args, value_parser};
 use faultline::report::verdict::Verdict;
 use faultline::scenario::Scenario;
-use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, LONGEST_MS_MAX};
+use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
 use faultline::scenario::parse::read_file;
 use faultline::scenario::promise::Promise;
 use faultline::search::remedies::{Weighed, remedies, worth_a_second};
@@ -91,7 +91,8 @@ pub fn choices() -> String {
     for (name, title, model) in FaultModel::ready_made() {
         let _ = writeln!(out, "  {name:<28}{title} ({} at a time, {} in all)", model.at_a_time, model.in_all);
     }
-    out + "\nKinds: crash, pause, cut, one-way-cut, loss, slow, clock, spike, disk-lost."
+    let kinds = Kind::ALL.map(|kind| json!(kind).as_str().unwrap_or_default().to_string());
+    format!("{out}\nKinds: {}.", kinds.join(", "))
 }
 
 pub fn run(options: &BreakOptions) -> Result<ExitCode, CommandError> {
