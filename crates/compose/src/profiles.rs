@@ -10,9 +10,10 @@ use faultline_texts::{separator, text};
 
 /// Activates Compose profiles, by clearing the profiles of the containers that are assumed to start.
 ///
-/// If every container has a profile, all start. Otherwise, if no application starts, the first profile with
-/// an application is activated. Failing that, if users can reach nothing, the first profile with a load
-/// balancer that publishes ports is activated.
+/// If every container has a profile, all start. Otherwise at most one profile is activated. If no application
+/// starts, it is the first with an application or load balancer that publishes ports, or else the first with any
+/// application. If applications start but users can reach nothing, it is the first with a load balancer that
+/// publishes ports.
 pub fn activate(containers: &mut [Container], roles: &[Role], notes: &mut Notes) {
     let all = || containers.iter().zip(roles.iter().copied());
     let started = || all().filter(|(container, _)| container.profiles.is_empty());

@@ -41,7 +41,7 @@ pub struct Hardening {
 }
 
 impl Hardening {
-    /// Begins the table of weak spots.
+    /// Validates the request, and starts the search for weak spots.
     pub fn new(request: Request) -> Result<Hardening, SearchError> {
         request.check()?;
         let tester = Tester { request: Rc::new(request), queue: Queue::default(), progress: Rc::default() };

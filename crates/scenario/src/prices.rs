@@ -18,7 +18,8 @@
 //! internet, load balancers, network hardware, licences.
 //!
 //! **To add a price sheet.** Add a file in `static/prices/` with every item of the others, a line in this
-//! file, and a choice in `crates/scenario/src/choices.rs`. Test: `crates/scenario/tests/suite/prices.rs`.
+//! file, and a choice in `crates/scenario/src/choices.rs`. Then run
+//! `cargo run -- schema --switches --out static/switches.json`. Test: `crates/scenario/tests/suite/prices.rs`.
 
 use super::document::{parse_tree, read};
 use super::schema::MachineSection;

@@ -3,9 +3,11 @@
 //! A promise is written as a name, with its limit behind a colon: `linearizable`, `p99-below:50ms`.
 //! `crates/report/src/promises.rs` says which operations each covers, and how it is measured.
 //!
-//! **To add a promise.** Its variant in this file, also in `Promise::ALL`; the compiler then asks how it is measured (`crates/report/src/promises.rs`),
-//! which guesses attack it (`crates/search/src/guesses.rs`) and what it means (`crates/page/src/breaking/form.rs`). Test: a
-//! design in each file of `tests/search/`.
+//! **To add a promise.** Add its variant here and to `Promise::ALL`. The compiler then asks how it is measured
+//! (`crates/report/src/promises.rs`), which guesses attack it (`crates/search/src/guesses.rs`) and what it means
+//! (`crates/page/src/breaking/form.rs`). It does not ask about `limit`, `with_limit`, `is_about_answers` and
+//! `is_about_transactions`, so check those yourself. Test: add a design that breaks it to
+//! `tests/search/breakable.json`, and one that keeps it to `good.json` there.
 
 use super::document::parse_tree;
 use super::error::UnknownName;

@@ -186,8 +186,8 @@ pub struct NodeFrame {
     pub slow: bool,
     /// The error of the node's wall clock, in nanoseconds.
     pub clock_offset_ns: i64,
-    /// Number of jobs that wait for a core. For a worker, the number of rows that wait to be written, in
-    /// memory and on disk.
+    /// Number of jobs that wait for a core. For a worker of the counting service, the number of rows that
+    /// wait to be written, in memory and on disk.
     pub queue: u32,
     pub queue_limit: u32,
     /// The node's CPU utilization over the last time bucket, from 0 to 1.

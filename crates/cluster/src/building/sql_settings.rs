@@ -154,8 +154,8 @@ pub(super) fn sql_settings(plan: &Plan, part: usize, sql: &SqlSection, keys: Key
     }
 }
 
-/// Returns a database's transaction settings. `None` if the run has only single reads and writes, and the
-/// design chooses no engine or isolation level.
+/// Returns a database's transaction settings. `None` behind a counting service, or if the run has only single
+/// reads and writes and the design chooses no engine or isolation level.
 fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
     let isolation = match sql.isolation_in_effect() {
         IsolationLevel::ReadUncommitted => Isolation::ReadUncommitted,

@@ -69,7 +69,8 @@ impl Component for Table {
     }
 }
 
-/// Returns the row of a setting, in the words of the innermost control that has it and that both parts show.
+/// Returns a setting's label and its two values, as the most specific control for it displays them. `None` if no
+/// control that both parts show displays a difference.
 fn setting(
     switches: &[Value],
     [first, second, path, requirement]: &[String; 4],
