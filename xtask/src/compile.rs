@@ -6,11 +6,15 @@ use std::process::Command;
 use anyhow::{Context, Result};
 
 use crate::wasm_target::{self, WasmRust};
-use crate::{checkout, process};
+use crate::{checkout, interpreter, process};
 
 /// The name of the binary that is both the page and its worker.
 pub const PROGRAM: &str = "faultline-ui";
-pub const TARGET: &str = "wasm32-unknown-unknown";
+const TARGET: &str = "wasm32-unknown-unknown";
+
+/// Cargo's arguments that select the page's package, and the interpreter's.
+const PAGE: &[&str] = &["--package", "faultline", "--features", "split"];
+const INTERPRETER: &[&str] = &["--package", interpreter::PACKAGE];
 
 /// Overrides of the `site` profile that compile faster, for a page that is served locally, where size does
 /// not matter.
@@ -66,11 +70,29 @@ impl PageCompiler {
 
     /// Compiles the page, and returns the path of its WebAssembly module.
     pub fn run(&self) -> Result<PathBuf> {
-        self.compile(&["--package", "faultline", "--bin", PROGRAM, "--features", "split"], PROGRAM)
+        self.compile(self.cargo("build", PAGE)?.args(["--bin", PROGRAM]), PROGRAM)
     }
 
-    /// Compiles what cargo's `arguments` select, and returns the path of the module with this name.
-    pub fn compile(&self, arguments: &[&str], name: &str) -> Result<PathBuf> {
+    /// Compiles the interpreter of labs, and returns the path of its WebAssembly module.
+    pub fn run_for_interpreter(&self) -> Result<PathBuf> {
+        self.compile(self.cargo("build", INTERPRETER)?.arg("--lib"), &interpreter::PACKAGE.replace('-', "_"))
+    }
+
+    /// Returns the command that lints the page and the interpreter. It shares macros and build scripts, and so
+    /// QuickJS, with their build.
+    pub fn clippy(&self) -> Result<Command> {
+        let mut cargo = self.cargo("clippy", &[PAGE, INTERPRETER].concat())?;
+        cargo.args(["--lib", "--bin", PROGRAM, "--", "-D", "warnings"]);
+        Ok(cargo)
+    }
+
+    fn compile(&self, cargo: &mut Command, name: &str) -> Result<PathBuf> {
+        process::run(cargo).context("the site could not be built")?;
+        Ok(self.purpose.module().with_file_name(format!("{name}.wasm")))
+    }
+
+    /// Returns a cargo command for WebAssembly, to which the caller adds the targets of `packages` that it wants.
+    fn cargo(&self, subcommand: &str, packages: &[&str]) -> Result<Command> {
         let mut cargo = Command::new(self.rust.cargo());
         self.rust.configure(&mut cargo);
         cargo.env("PATH", process::path_with_first(self.rust.programs().as_slice())?);
@@ -78,10 +100,16 @@ impl PageCompiler {
         if self.purpose == Purpose::Installing {
             cargo.envs(INSTALLED);
         }
-        cargo.current_dir(checkout::root()).arg("build").args(arguments);
+        cargo.current_dir(checkout::root()).arg(subcommand);
+        if self.purpose == Purpose::ThisMachine {
+            // Cargo unifies the features of all selected packages, so what both use is compiled once. A site
+            // that is downloaded gets only the features that each module needs.
+            cargo.args(PAGE).args(INTERPRETER);
+        } else {
+            cargo.args(packages);
+        }
         cargo.args(["--target", TARGET, "--profile", self.purpose.profile()]);
-        process::run(&mut cargo).context("the site could not be built")?;
-        Ok(self.purpose.module().with_file_name(format!("{name}.wasm")))
+        Ok(cargo)
     }
 }
 

@@ -34,7 +34,7 @@ pub fn set_up() -> Result<()> {
 
 /// Compiles the interpreter, writes it and its script into `site`, and returns the module's path there.
 pub fn build(compiler: &PageCompiler, site: &Path) -> Result<PathBuf> {
-    let linked = compiler.compile(&["--package", PACKAGE], &PACKAGE.replace('-', "_"))?;
+    let linked = compiler.run_for_interpreter()?;
     let mut bindgen = Bindgen::new();
     bindgen.web(true)?.typescript(false).remove_name_section(true);
     bindgen.input_path(linked).out_name(NAME).generate(site).context("binding the interpreter")?;

@@ -6,7 +6,7 @@ use std::process::Command;
 use anyhow::{Result, bail};
 
 use crate::background::BackgroundStep;
-use crate::compile::{self, PageCompiler, Purpose};
+use crate::compile::{PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
 use crate::{browser_tests, browsers, checkout, interpreter, node, plain_pages, process, site};
@@ -17,30 +17,30 @@ pub const CHECKED: &str = "checked";
 /// Test files of the page that only `--long` runs. Other files mark single tests as `long` (`tests/browser/harness.mjs`).
 const LONG_FILES: [&str; 3] = ["installed", "memory", "speed"];
 
-/// Runs the quick tests, the cheapest step first and the browser tests last. The site is built in the
-/// background, because dependencies between crates leave a core idle.
+/// Runs the quick tests, the cheapest step first and the browser tests last. The page is linted and built in
+/// the background, because dependencies between crates leave a core idle.
 pub fn run(browser: bool, steps: &mut Steps) -> Result<()> {
     run_component(steps, "format", "fmt", &["fmt", "--all", "--check"])?;
     let compiler =
         steps.run("set up", || node::set_up().and_then(|()| PageCompiler::set_up(Purpose::ThisMachine)))?;
     steps.run("set up clang", interpreter::set_up)?;
-    let site = BackgroundStep::start("build site", Command::new(env::current_exe()?).arg("build-for-tests"))?;
+    let page_lint = if compiler.is_by_our_rust() && is_installed("clippy") {
+        Some(BackgroundStep::start("lint of the page", &mut compiler.clippy()?)?)
+    } else {
+        steps.skip("lint of the page", "the Rust that compiles for the browser has no linter");
+        None
+    };
     steps.run("lint of JavaScript", || {
         process::run(node::npm().current_dir(checkout::browser_tests()).args(["run", "--silent", "lint"]))
     })?;
     // In the tests' profile, so that macros and build scripts are compiled once for both.
     let lint = |arguments: &[&'static str]| [&["clippy"], arguments, &["--", "-D", "warnings"]].concat();
     run_component(steps, "lint", "clippy", &lint(&["--all-targets", "--profile", CHECKED]))?;
-    if compiler.is_by_our_rust() {
-        let page = ["--package", "faultline", "--bin", compile::PROGRAM, "--features", "split"];
-        let page = [&page[..], &["--target", compile::TARGET, "--profile", CHECKED]].concat();
-        run_component(steps, "lint of the page", "clippy", &lint(&page))?;
-        let worker = ["--package", interpreter::PACKAGE, "--target", compile::TARGET, "--profile", CHECKED];
-        run_component(steps, "lint of the interpreter", "clippy", &lint(&worker))?;
-    } else {
-        steps.skip("lint of the page", "the Rust that compiles for the browser has no linter");
-    }
     run_component(steps, "lint of xtask", "clippy", &lint(&["--package", "xtask", "--all-targets"]))?;
+    if let Some(page_lint) = page_lint {
+        page_lint.finish(steps)?;
+    }
+    let site = BackgroundStep::start("build site", Command::new(env::current_exe()?).arg("build-for-tests"))?;
     steps.run("tests of xtask", || process::run(&mut cargo(&["test", "--package", "xtask"])))?;
     steps.run("compile native tests", || process::run(native_tests().arg("--no-run")))?;
     steps.run("native tests", || process::run(&mut native_tests()))?;
@@ -84,9 +84,13 @@ pub fn native_tests() -> Command {
 
 /// Runs a cargo subcommand from a rustup component as a step, or skips it if the component is not installed.
 fn run_component(steps: &mut Steps, name: &'static str, component: &str, arguments: &[&str]) -> Result<()> {
-    if process::answer(&mut cargo(&[component, "--version"])).is_none() {
+    if !is_installed(component) {
         steps.skip(name, format!("`cargo {component}` is not installed (rustup component add {component})"));
         return Ok(());
     }
     steps.run(name, || process::run(&mut cargo(arguments)))
+}
+
+fn is_installed(component: &str) -> bool {
+    process::answer(&mut cargo(&[component, "--version"])).is_some()
 }
