@@ -18,7 +18,9 @@ pub fn test() -> Result<()> {
     process::empty(&recordings)?;
     process::run(node::npm().arg("ci").current_dir(&twins))?;
     process::run(Command::new("node").arg(twins.join("record.mjs")).arg("--out").arg(&recordings))?;
-    process::run(native_tests().arg("twins_agree").env("FAULTLINE_RECORDINGS", &recordings))?;
+    process::run(
+        native_tests().args(["twins_agree", "--", "--ignored"]).env("FAULTLINE_RECORDINGS", &recordings),
+    )?;
     let interleavings = recordings.join("transactions.json");
     process::run(Command::new("node").arg(twins.join("transactions.mjs")).arg("--out").arg(&interleavings))?;
     process::run(native_tests().arg("recorded_interleavings").env("FAULTLINE_INTERLEAVINGS", interleavings))

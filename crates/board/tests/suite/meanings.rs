@@ -179,12 +179,22 @@ fn published_architectures_mean_what_was_published() {
 
 #[test]
 fn the_same_wires_and_choices_in_another_order_give_the_same_paths() {
+    assert_order_does_not_matter(4);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn the_same_wires_and_choices_in_twenty_orders_give_the_same_paths() {
+    assert_order_does_not_matter(20);
+}
+
+fn assert_order_does_not_matter(rounds: usize) {
     for architecture in published() {
         let first = draw(&architecture);
         let wires =
             architecture["wires"].as_array().unwrap().iter().map(|wire| (key(&wire[0]), key(&wire[1])));
         let mut wires = Vec::from_iter(wires);
-        for round in 1..=20_usize {
+        for round in 1..=rounds {
             // A fixed shuffle that differs from round to round.
             for place in 1..wires.len() {
                 wires.swap(place, (place * place + round * 7 + round * place) % (place + 1));

@@ -185,7 +185,17 @@ fn every_figure_of_a_lesson_can_be_read() {
 }
 
 #[test]
+fn forty_drawn_designs_can_be_read_closed_open_and_in_lanes() {
+    assert_drawn_designs_can_be_read(40);
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn two_hundred_drawn_designs_can_be_read_closed_open_and_in_lanes() {
+    assert_drawn_designs_can_be_read(200);
+}
+
+fn assert_drawn_designs_can_be_read(count: u64) {
     let check_drawn = |seed: u64| {
         let mut layout = open(scenario(&drawn(&sketch(seed))));
         let parts = &mut layout.clusters[0].parts;
@@ -194,7 +204,7 @@ fn two_hundred_drawn_designs_can_be_read_closed_open_and_in_lanes() {
         layout.is_about_zones = seed.is_multiple_of(5);
         check(&format!("sketch {seed}"), &layout, &[LAPTOP, PHONE], &[false])
     };
-    assert_none((0..200).flat_map(check_drawn).collect());
+    assert_none((0..count).flat_map(check_drawn).collect());
 }
 
 #[test]

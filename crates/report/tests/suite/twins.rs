@@ -245,7 +245,9 @@ fn assert_agree(seed: u64) -> String {
     table
 }
 
+/// The quick tests compare with seed 1, in `the_manual_shows_both_sides_as_they_are`.
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn twins_agree_within_their_bands() {
     (2..=3).for_each(|seed| drop(assert_agree(seed)));
 }
