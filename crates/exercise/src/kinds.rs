@@ -7,6 +7,27 @@ use crate::{
 /// The ending of a successor's name. Most successors differ only in giving part marks.
 pub(crate) const SUCCESSOR: &str = "-v2";
 
+/// The kinds that were released before part marks. Stored homework depends on this list, so it never changes.
+pub(crate) const ALL_OR_NOTHING: [&str; 17] = [
+    "availability",
+    "deadlock",
+    "isolation-read",
+    "lamport-timestamps",
+    "linearizability",
+    "littles-law",
+    "merge-counters",
+    "merge-siblings",
+    "paxos-value",
+    "precedence-graph",
+    "quorum-sizes",
+    "raft-commit",
+    "raft-election",
+    "sequential-consistency",
+    "storage-bandwidth",
+    "two-phase-commit",
+    "vector-timestamps",
+];
+
 /// All exercise kinds, in course order, each followed by its successor.
 pub const KINDS: &[Kind] = &[
     estimates::littles_law::KIND,

@@ -104,11 +104,10 @@ impl Kind {
     }
 
     /// Returns the points that answers earn, from 0 to 1 and rounded to hundredths. The kinds from before part marks
-    /// give all or nothing. They are recognised by having a successor, so a successor of any other kind needs
-    /// another test here, or stored homework loses its part marks.
+    /// give all or nothing.
     pub fn points(&self, exercise: &Exercise, answers: &Answers) -> f64 {
         let is_solved = exercise.is_solved_by(answers);
-        if is_solved || self.successor().is_some() {
+        if is_solved || kinds::ALL_OR_NOTHING.contains(&self.name) {
             return u8::from(is_solved).into();
         }
         // An empty choice is right where no option applies, but a blank exercise is no attempt.

@@ -56,6 +56,28 @@ fn each_field_earns_its_share_but_only_in_current_kinds() {
 }
 
 #[test]
+fn every_kind_that_gives_all_or_nothing_has_a_successor_with_part_marks() {
+    // Whether one wrong answer costs all points. `None` if the kind never has two answers that count separately.
+    let is_strict = |kind: &Kind| {
+        let mut exercises =
+            [Level::Easy, Level::Exam, Level::Hard].map(|level| kind.draw(level, 3)).into_iter();
+        let exercise = exercises.find(|exercise| {
+            exercise.fields.iter().filter(|field| !matches!(field.input, Input::Witness(_))).count() > 1
+        })?;
+        let mut answers = solution(&exercise);
+        answers.insert(exercise.fields[0].id.clone(), "nonsense".into());
+        Some(kind.points(&exercise, &answers) == 0.0)
+    };
+    let strict = KINDS.iter().filter(|kind| is_strict(kind) == Some(true));
+    // Stored homework was graded so. A new successor must not add its predecessor to this list.
+    let released = "littles-law storage-bandwidth availability quorum-sizes lamport-timestamps vector-timestamps \
+        merge-counters merge-siblings isolation-read precedence-graph deadlock two-phase-commit raft-election \
+        raft-commit paxos-value";
+    assert_eq!(Vec::from_iter(strict.map(|kind| kind.name)).join(" "), released);
+    assert!(Kind::current().all(|kind| is_strict(kind) != Some(true)));
+}
+
+#[test]
 fn an_exercise_that_was_not_answered_earns_nothing() {
     for kind in Kind::current().filter(|kind| kind.draw(Level::Exam, 1).fields.len() > 1) {
         for sample in &samples::of(kind.family())[..60] {
