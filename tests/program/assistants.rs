@@ -1,7 +1,9 @@
 //! `faultline mcp` as an assistant meets it: the built program, spoken to over its standard input and output.
 
 use crate::command_line::{Scratch, json_of, refused, small};
+use faultline::scenario::fault_model::{FaultModel, Kind};
 use faultline::scenario::presets;
+use faultline::scenario::promise::Promise;
 use faultline::session::link::ShareLink;
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
@@ -180,6 +182,26 @@ fn the_example_of_the_guide_is_run_broken_and_explained() {
         assistant.call("find_break", json!({"scenario": alone["id"], "schedules": 3}))["verdict"],
         "held"
     );
+}
+
+#[test]
+fn find_break_describes_every_promise_fault_model_and_kind_of_fault() {
+    let tools = Assistant::new(&[]).ask("tools/list", json!({}));
+    let tool = tools["result"]["tools"].as_array().unwrap().iter().find(|tool| tool["name"] == "find_break");
+    let assert_lists = |argument: &str, name: &str| {
+        let help = tool.unwrap()["inputSchema"]["properties"][argument]["description"].as_str().unwrap();
+        let mut words = help.split(|letter: char| !letter.is_alphanumeric() && letter != '-');
+        assert!(words.any(|word| word == name), "{name} is missing from: {help}");
+    };
+    for promise in Promise::ALL {
+        assert_lists("promise", promise.to_string().split(':').next().unwrap());
+    }
+    for (name, _, _) in FaultModel::ready_made() {
+        assert_lists("faults", name);
+    }
+    for kind in Kind::ALL {
+        assert_lists("faults", json!(kind).as_str().unwrap());
+    }
 }
 
 #[test]
