@@ -31,9 +31,9 @@ const WARM_UP_MS: f64 = 2_000.0;
 const ROOM_MS: f64 = 7_000.0;
 /// Time in ms after the last fault in which its damage can show.
 const AFTERMATH_MS: f64 = 6_000.0;
-/// Fault-free time in ms at the end of the run, for guarantees that are measured over the scenario's whole
-/// duration.
-const RECOVERY_MS: f64 = 2_500.0;
+/// How many ms shorter than the scenario a run is, if its guarantee is measured over the whole run. Faults may
+/// last until the end of such a run.
+const SHORTENED_BY_MS: f64 = 2_500.0;
 /// Time in ms to keep running after the last fault if the design counts video views, since a view only counts
 /// as missing once it is ten seconds late.
 const AFTERMATH_OF_VIEWS_MS: f64 = 16_000.0;
@@ -91,7 +91,7 @@ impl SearchSetup {
             ),
             None => (
                 WARM_UP_MS.min(libm::floor(own_ms / 5.0)),
-                own_ms - RECOVERY_MS.min(libm::floor(own_ms / 5.0)),
+                own_ms - SHORTENED_BY_MS.min(libm::floor(own_ms / 5.0)),
             ),
         };
         model.longest_ms = model.longest_ms.min(until_ms - from_ms);
