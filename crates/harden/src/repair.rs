@@ -232,7 +232,8 @@ impl Repairer {
         }
     }
 
-    /// Tries the faults that a fix is most likely to be needed for, with the fix made only `times` times.
+    /// Returns whether the design withstands the faults that a fix is most likely needed for, with the fix made
+    /// only `times` times. A fault that breaks the design without the fix becomes the fix's witness.
     async fn holds_with_fewer(&mut self, place: usize, times: u8) -> bool {
         let Some(scenario) = self.scenario_with_fewer(place, times) else { return false };
         if scenario == self.scenario() {

@@ -78,9 +78,9 @@ pub enum OperationKind {
     Increment,
     /// Subtracts one from a row's value.
     Decrement,
-    /// Adds a number to a row; issued by services.
+    /// Adds a number to a row; issued by counting workers.
     Add,
-    /// Sets a row to the maximum of its current and the written value; issued by services.
+    /// Sets a row to the maximum of its current and the written value; issued by counting workers.
     Raise,
     /// A compare-and-set: overwrites a row only if it is unchanged since it was read; issued by services.
     Replace,

@@ -111,7 +111,8 @@ impl Recorder {
         }
     }
 
-    /// Returns the ledger of read-modify-write updates, if the cluster has one.
+    /// Returns the ledger of read-modify-write updates. Only the deprecated constructor creates one, so this is
+    /// `None` in a simulation.
     #[deprecated = "the write ledger of a run finds lost writes"]
     pub fn updates(&mut self) -> Option<&mut UpdateLedger> {
         self.former.updates.as_mut()

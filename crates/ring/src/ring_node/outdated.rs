@@ -24,7 +24,7 @@ const SERVES_AFTER_LEAVING: SimDuration = SimDuration::from_ms(30_000);
 /// Minimum time between two topologies that a node sends to a client in answer to its requests.
 const TELL_EVERY: SimDuration = SimDuration::from_ms(10_000);
 
-/// What a node keeps in order to update coordinators and clients, and to be updated as a coordinator.
+/// A node's state for correcting outdated views of the ring: those of other coordinators, of clients, and its own.
 #[derive(Clone, Default)]
 pub(super) struct Outdated {
     /// The oldest view that a coordinator must have adopted for this replica to answer its reads.

@@ -200,7 +200,8 @@ impl Design {
         hops
     }
 
-    /// Returns the number of services with a search index through which a read can come to a service.
+    /// Counts the services that are wired to a search index and that call `service`, directly or through
+    /// routers and other services.
     #[doc(hidden)]
     pub fn searchers_in_front_of(&self, service: usize) -> usize {
         let is_passed =
