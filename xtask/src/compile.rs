@@ -91,7 +91,8 @@ impl PageCompiler {
         Ok(self.purpose.module().with_file_name(format!("{name}.wasm")))
     }
 
-    /// Returns a cargo command for WebAssembly, to which the caller adds the targets of `packages` that it wants.
+    /// Returns a cargo command for WebAssembly that selects `packages`. A development build always selects both
+    /// the page and the interpreter.
     fn cargo(&self, subcommand: &str, packages: &[&str]) -> Result<Command> {
         let mut cargo = Command::new(self.rust.cargo());
         self.rust.configure(&mut cargo);

@@ -25,8 +25,9 @@ pub struct Retries {
     pub unknown_writes: bool,
 }
 
-/// The initial and the maximum number of tokens in a retry budget.
+/// The number of tokens that a retry budget starts with.
 const TOKENS_FIRST: f64 = 10.0;
+/// The most tokens that a retry budget can hold.
 const TOKENS_MAX: f64 = 100.0;
 
 /// A token bucket that limits how many retries a caller may make.

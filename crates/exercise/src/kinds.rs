@@ -7,7 +7,8 @@ use crate::{
 /// The ending of a successor's name. Most successors differ only in giving part marks.
 pub(crate) const SUCCESSOR: &str = "-v2";
 
-/// The kinds that were released before part marks. Stored homework depends on this list, so it never changes.
+/// The kinds that got a successor when part marks were introduced. Stored homework depends on this list, so it
+/// never changes.
 pub(crate) const ALL_OR_NOTHING: [&str; 17] = [
     "availability",
     "deadlock",

@@ -7,8 +7,8 @@
 //! command line show any kind without knowing it.
 //!
 //! Homework is graded by drawing its exercises again. So a released kind has to draw the same case from the same level and
-//! seed in every later version, and a test pins this. Wording and layout may change. A kind that has to ask or grade
-//! differently gets a [successor](Kind::successor).
+//! seed in every later version, and a test pins this. Wording and layout may change. A [successor](Kind::successor) keeps
+//! the case, and adds part marks or a witness. Any other change needs a new kind.
 
 pub mod answer;
 mod clocks;
@@ -103,7 +103,7 @@ impl Kind {
         KINDS.iter().find(|other| other.name != self.name && other.family() == self.name)
     }
 
-    /// Returns the points that answers earn, from 0 to 1 and rounded to hundredths. The kinds from before part marks
+    /// Returns the points that answers earn, from 0 to 1 and rounded to hundredths. Some kinds from before part marks
     /// give all or nothing.
     pub fn points(&self, exercise: &Exercise, answers: &Answers) -> f64 {
         let is_solved = exercise.is_solved_by(answers);

@@ -58,8 +58,9 @@ pub enum Figure {
     MessagesPerOperation,
     /// The time within which nine of ten operations are answered, in ms.
     P90ReplyMs,
-    /// The median and the longest time until all nodes have a broadcast message, in ms.
+    /// The median time until all nodes have a broadcast message, in ms.
     MedianMs,
+    /// The longest time until all nodes have a broadcast message, in ms.
     MaxMs,
 }
 

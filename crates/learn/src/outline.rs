@@ -101,7 +101,8 @@ fn section<S>(heading: Option<Element<S>>, rows: Node<S>) -> Element<S> {
     element("section").class("chapter").children(heading).child(element("ol").class("stops").child(rows))
 }
 
-/// Describes the line above a walkthrough's step. `index` counts from zero.
+/// Returns the markup above a walkthrough's step: a link to all walkthroughs, the title and the step's number.
+/// `index` counts from zero.
 pub fn step_breadcrumbs(walkthrough: &Lesson, index: usize, steps: usize, all_walkthroughs: &str) -> Element {
     let place = text!("walk.place", title = walkthrough.title, number = (index + 1), steps);
     let line = element("p").class("walk-where").child(link(all_walkthroughs, text!("walk.title")));

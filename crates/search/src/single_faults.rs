@@ -46,8 +46,9 @@ pub enum Pass {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SingleFaults {
-    /// Number of single-fault schedules planned, and number tried.
+    /// Number of single-fault schedules planned.
     pub planned: u32,
+    /// Number of those that were run.
     pub tried: u32,
     /// Whether the limit on schedules ended the search before all single faults were tried. Ending on a
     /// violation does not count.

@@ -15,7 +15,7 @@
 //!
 //! **To add a figure to sweeps.** Every field in `crates/report/src/run_report.rs` gets a column
 //! automatically. Only an optional section has to be listed in `ClusterReport::with_every_figure`. Test:
-//! `every_figure_of_every_report_has_a_column` in `crates/sweep/tests/suite/sweep.rs`.
+//! `every_figure_of_every_report_has_a_column` in `tests/program/sweep.rs`.
 
 use super::plan::Plan;
 use faultline_report::csv::line;

@@ -402,7 +402,8 @@ impl Request {
         }
     }
 
-    /// Returns a database row's [`Cell::count`] after this write. A delete resets the count.
+    /// Returns a database row's [`Cell::count`] after this write. A delete resets it, a fenced write sets it, an
+    /// unconditional decrement subtracts one, and any other write adds one.
     #[inline]
     pub fn count_after(&self, count: u32) -> u32 {
         match (self.kind, self.precondition) {
