@@ -19,7 +19,9 @@ pub fn test() -> Result<()> {
     process::run(node::npm().arg("ci").current_dir(&twins))?;
     process::run(Command::new("node").arg(twins.join("record.mjs")).arg("--out").arg(&recordings))?;
     process::run(
-        native_tests().args(["twins_agree", "--", "--ignored"]).env("FAULTLINE_RECORDINGS", &recordings),
+        native_tests()
+            .args(["twins_agree", "--", "--include-ignored"])
+            .env("FAULTLINE_RECORDINGS", &recordings),
     )?;
     let interleavings = recordings.join("transactions.json");
     process::run(Command::new("node").arg(twins.join("transactions.mjs")).arg("--out").arg(&interleavings))?;
