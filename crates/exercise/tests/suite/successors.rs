@@ -69,7 +69,7 @@ fn every_kind_that_gives_all_or_nothing_has_a_successor_with_part_marks() {
         Some(kind.points(&exercise, &answers) == 0.0)
     };
     let strict = KINDS.iter().filter(|kind| is_strict(kind) == Some(true));
-    // Stored homework was graded so. A new successor must not add its predecessor to this list.
+    // Stored homework depends on these kinds giving all or nothing, and on no other kind doing so.
     let released = "littles-law storage-bandwidth availability quorum-sizes lamport-timestamps vector-timestamps \
         merge-counters merge-siblings isolation-read precedence-graph deadlock two-phase-commit raft-election \
         raft-commit paxos-value";
