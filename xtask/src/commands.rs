@@ -69,7 +69,7 @@ fn say_how_long() {
     if Purpose::ThisMachine.module().exists() {
         println!("Building the page: under a minute after a small change.");
     } else {
-        println!("Building the page for the first time: 5 to 11 minutes on two cores; later under a minute.");
+        println!("Building the page for the first time: 5 to 12 minutes on two cores; later under a minute.");
     }
 }
 
