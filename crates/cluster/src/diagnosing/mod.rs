@@ -129,7 +129,7 @@ pub(crate) struct Diagnostics {
     /// The users' request timeout.
     pub timeout: SimDuration,
     /// The lowest limit on the p99 latency that the scenario promises.
-    promised_p99_ms: Option<f64>,
+    pub promised_p99_ms: Option<f64>,
 }
 
 impl Diagnostics {

@@ -37,6 +37,8 @@ const BYSTANDERS_MAX: usize = 3;
 const COUNT_TOLERANCE: (f64, f64) = (3.0, 0.05);
 /// Factor by which one level, such as a latency or a backlog, must exceed another to be significant.
 const LEVEL_TOLERANCE: f64 = 1.5;
+/// The same factor for a latency that also crosses a promised limit. A smaller difference is noise.
+const PROMISED_LEVEL_TOLERANCE: f64 = 1.15;
 /// A fraction of harm below this is rounded to 0, and one within this of 1 is rounded to 1.
 const NEGLIGIBLE: f64 = 0.2;
 /// Counterfactual runs advance by this many time buckets at a time.
@@ -77,6 +79,8 @@ pub(crate) struct Trial<'a> {
     pub is_over: bool,
     pub is_load_steady: bool,
     pub timeout: SimDuration,
+    /// The lowest limit on the p99 latency that the scenario promises.
+    pub promised_p99_ms: Option<f64>,
     /// Runs counterfactual simulations. `None` if the run cannot be repeated with faults omitted, in which
     /// case the traces alone decide.
     pub second_run: Option<SecondRun<'a>>,
@@ -334,6 +338,11 @@ impl<'a> Judge<'a> {
 
     /// Whether one amount of harm exceeds another by more than chance explains.
     fn is_significantly_more(&self, measure: Measure, one: f64, other: f64) -> bool {
+        if matches!(measure, Measure::Slowness(_))
+            && self.trial.promised_p99_ms.is_some_and(|limit| other <= limit && limit < one)
+        {
+            return one > PROMISED_LEVEL_TOLERANCE * other;
+        }
         if measure.is_level() || other == 0.0 && !self.is_chronic(measure) {
             return one > LEVEL_TOLERANCE * other;
         }

@@ -102,6 +102,7 @@ impl ClusterRun {
             is_over: until == self.end,
             is_load_steady: matches!(source, Source::Generated(traffic) if traffic.shape.is_flat()),
             timeout: self.request_timeout(),
+            promised_p99_ms: self.diagnostics.promised_p99_ms,
             second_run: self.second_runs.are_possible().then_some(second_run),
         })
     }

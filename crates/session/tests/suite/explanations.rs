@@ -639,3 +639,33 @@ fn a_cache_that_is_away_is_no_cause_of_failures_that_wait_for_a_log() {
     assert!(!of_failures.is_empty());
     assert!(of_failures.iter().all(|cause| !cause.sentence.contains("Link cache")), "{}", told(&session));
 }
+
+#[test]
+fn a_fault_that_lifts_the_latency_just_over_a_promised_limit_is_blamed() {
+    let delay =
+        |extra_ms: u32| json!({"delay": {"from": {"parts": ["db"]}, "extra": {"constant_ms": extra_ms}}});
+    let mut file = drawn("people>app app>db");
+    file["clusters"][0]["design"]["parts"]["app"]["service"] =
+        json!({"service": {"constant_ms": 100}, "cores": 32});
+    (file["duration_ms"], file["workload"]) = (10_000.into(), json!({"rate_per_s": 100, "reads": 1}));
+    file["faults"] = json!([{"at_ms": 3_000, "for_ms": 5_000, "do": delay(35)}]);
+    let effects = |file: &Value| {
+        let causes =
+            explanations(&run(scenario(file)), 0).into_iter().flat_map(|explanation| explanation.causes);
+        Vec::from_iter(causes.map(|cause| (cause.effect, cause.fault)))
+    };
+    assert_eq!(effects(&file), []);
+    file["checks"] = json!({"promises": ["p99-below:120ms"]});
+    assert_eq!(effects(&file), [("slowness".into(), Some(0))]);
+}
+
+#[test]
+fn the_end_mentions_requests_that_were_sent_during_a_fault_and_fail_after_the_run() {
+    let mut file = drawn("people>app app>db");
+    file["duration_ms"] = 30_000.into();
+    file["workload"] = json!({"rate_per_s": 100, "reads": 0.5, "timeout_ms": 30_000});
+    file["faults"] =
+        json!([{"at_ms": 5_000, "for_ms": 8_000, "do": {"pause": {"nodes": {"parts": ["app"]}}}}]);
+    let told = told(&run(scenario(&file)));
+    assert!(told.contains("Some earlier ones waited on, and failed later."), "{told}");
+}
