@@ -20,7 +20,7 @@ pub mod latency;
 pub mod limits;
 pub mod load;
 pub mod off_time;
-mod recent;
+pub mod recent;
 pub mod recorder;
 pub mod restores;
 pub mod service;

@@ -16,7 +16,10 @@ pub struct Recent(Rc<VecDeque<(SimTime, u32)>>);
 impl Recent {
     pub fn push(&mut self, now: SimTime, latency: SimDuration) {
         let recent = Rc::make_mut(&mut self.0);
-        if recent.len() == RECENT_MAX {
+        // Old entries would only make checkpoints larger.
+        while recent.len() == RECENT_MAX
+            || recent.front().is_some_and(|(at, _)| now.since(*at) >= RECENT_SPAN)
+        {
             recent.pop_front();
         }
         recent.push_back((now, u32::try_from(latency.0 / 1_000).unwrap_or(u32::MAX)));

@@ -2,7 +2,6 @@
 
 use super::harm_series::{HarmSeries, Measure};
 use super::injected::InjectedFault;
-use super::latency_by_data::LatencyByData;
 use super::view_counts::ViewFinding;
 use super::watcher::Notable;
 use crate::message::Output;
@@ -10,6 +9,7 @@ use faultline_engine::random::mix;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_event_log::message::LogEvent;
 use faultline_front::message::FrontEvent;
+use faultline_measure::recent::Recent;
 use faultline_ring::event::RingEvent;
 use faultline_service::message::ServiceEvent;
 use faultline_sql::event::SqlEvent;
@@ -115,8 +115,9 @@ pub(crate) struct Harm {
     pub stale: Samples,
     /// The slowest request for each kind of data.
     pub slowest: Vec<Option<Sample>>,
-    /// Empty if there is only one kind of data, whose latencies the recorder has.
-    pub(super) latencies: LatencyByData,
+    /// The read and write latencies of each kind of data, so that a slow kind cannot hide that another became slow.
+    /// Empty if there is only one kind, whose latencies the recorder has.
+    pub(super) latencies: Vec<[Recent; 2]>,
 }
 
 impl Harm {
@@ -131,7 +132,7 @@ impl Harm {
             failed: Samples::default(),
             stale: Samples::default(),
             slowest: Vec::new(),
-            latencies: LatencyByData::default(),
+            latencies: Vec::new(),
         }
     }
 
@@ -153,7 +154,8 @@ impl Harm {
             && sample.done.outcome.is_ok()
             && (kind.is_write() || kind == OperationKind::Read)
         {
-            self.latencies.record(data, kind.is_write(), sample.at, latency(&sample));
+            self.latencies.resize_with(kinds.count(), Default::default);
+            self.latencies[data][usize::from(kind.is_write())].push(sample.at, latency(&sample));
         }
         if self.slowest.len() <= data {
             self.slowest.resize(data + 1, None);

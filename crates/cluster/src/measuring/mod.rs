@@ -16,7 +16,6 @@ pub mod harm;
 pub mod harm_series;
 pub mod incidents;
 pub mod injected;
-mod latency_by_data;
 pub mod log_backlog;
 pub mod membership;
 pub mod message_labels;

@@ -221,7 +221,8 @@ impl Simulation {
         if self.blueprint.traffic.data.count() == 1 {
             return self.recent_p99_ms();
         }
-        self.watcher.harm.latencies.p99_ms(data, self.world.now())
+        let recent = self.watcher.harm.latencies.get(data).into_iter().flatten();
+        recent.map(|recent| recent.quantiles_ms(self.world.now(), [0.99])[0]).fold(0.0, f64::max)
     }
 
     /// Notes the end of the faults that have been lifted, or whose operations have all ended.
