@@ -270,3 +270,13 @@ fn a_single_load_balancer_gets_a_second_one_that_takes_over_its_address() {
     let pair = &balanced["clusters"][0]["design"]["parts"]["app-balancer"]["load_balancer"];
     assert_eq!((&pair["nodes"], &pair["failover_ms"]), (&json!(2), &json!(100.0)));
 }
+
+#[test]
+fn a_counterexample_that_does_not_recur_adds_no_fix() {
+    let mut hardening = crate::table(request(&design("people>app app>cache"), &[NO_LOSS], "one-crash"), 2);
+    let harmless = json!([{"at_ms": 2_000, "for_ms": 500, "do": {"kill": {"nodes": {"parts": ["app"]}}}}]);
+    hardening.make_it_hold(vec![(NO_LOSS.parse().unwrap(), serde_json::from_value(harmless).unwrap())]);
+    faultline_harden::threads::finish(&mut hardening, 2, |_| {});
+    assert_eq!(fixes(&hardening, 0), [(Fix::Persistence, "cache".to_string())]);
+    assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept));
+}

@@ -108,3 +108,16 @@ fn a_condition_is_undecided_only_if_unjudged_operations_could_falsify_it() {
     assert!(!is_undecided(no_store(), "it.lost_acknowledged_writes >= 0 and it.operations.ok > 0"));
     assert!(!is_undecided(one_database(), "it.lost_acknowledged_writes == 0"));
 }
+
+#[test]
+fn a_kept_limit_on_latency_says_how_many_failed_requests_it_does_not_count() {
+    let said = |faults: Value| {
+        let report = report(one_database(), 0.5, faults, json!({"promises": ["p99-below:500ms"]}));
+        assert_eq!(verdicts(&report), [Verdict::Kept]);
+        report.checks[0].to_string()
+    };
+    let calm = said(json!([]));
+    assert!(calm.contains("99 % of answers take at most") && !calm.contains("failed"), "{calm}");
+    let outage = said(json!([{"at_ms": 1000, "do": {"kill": {"nodes": {"parts": ["db"]}}}}]));
+    assert!(outage.contains("requests failed, which this promise does not count"), "{outage}");
+}
