@@ -646,7 +646,7 @@ fn a_fault_that_lifts_the_latency_just_over_a_promised_limit_is_blamed() {
         |extra_ms: u32| json!({"delay": {"from": {"parts": ["db"]}, "extra": {"constant_ms": extra_ms}}});
     let mut file = drawn("people>app app>db");
     file["clusters"][0]["design"]["parts"]["app"]["service"] =
-        json!({"service": {"constant_ms": 100}, "cores": 32});
+        json!({"service": {"constant_ms": 100}, "machine": {"cores": 32}});
     (file["duration_ms"], file["workload"]) = (10_000.into(), json!({"rate_per_s": 100, "reads": 1}));
     file["faults"] = json!([{"at_ms": 3_000, "for_ms": 5_000, "do": delay(35)}]);
     let effects = |file: &Value| {
