@@ -36,7 +36,7 @@ pub struct Summary {
     pub restores: u64,
     pub recovery_point_ms_max: Option<f64>,
     pub recovery_time_ms_max: Option<f64>,
-    /// Number of retries by query proxies.
+    /// Number of retries by query proxies and services.
     pub retries: u64,
     /// Maximum replication lag in ms, or `None` if the design has no replicas that can lag.
     pub replication_lag_ms_max: Option<f64>,

@@ -155,7 +155,7 @@ pub struct ClusterReport {
     pub restores: u64,
     pub recovery_point_ms_max: Option<f64>,
     pub recovery_time_ms_max: Option<f64>,
-    /// Number of retries by query proxies.
+    /// Number of retries by query proxies and services.
     pub retries: u64,
     /// Number of times that a leaderless store's failure detector declared a live node dead; `None` without
     /// such a store.

@@ -311,18 +311,19 @@ pub struct WorkersSection {
     /// How many writes one worker can wait for at the same time.
     #[setting(default = 32, range = IN_FLIGHT, label = "Writes at once")]
     pub writes_in_flight: u32,
-    /// A worker stops waiting for the answer to a write after this time.
+    /// A worker stops waiting for the answer to a write after this time. An upload of events or of a checkpoint to an
+    /// object store gets five times as long.
     #[setting(default = 1_000.0, range = TIMEOUT_MS, label = "Write time-out")]
     pub write_timeout_ms: f64,
     /// The first wait when the database does not answer; it doubles each time, and varies at random (exponential backoff
-    /// with jitter). Not for a message from a queue, which the queue delivers again.
+    /// with jitter).
     #[setting(default = 50.0, range = TIMEOUT_MS, label = "First wait")]
     pub backoff_ms: f64,
     /// Longest wait when the database does not answer.
     #[setting(default = 5_000.0, range = TIMEOUT_MS, label = "Longest wait")]
     pub backoff_ms_max: f64,
     /// After this many failed attempts to write an event, the event is skipped and lost; with 0, a worker never stops
-    /// trying. A queue has its own limit.
+    /// trying. A message from a queue is returned to the queue instead; with 0, after the first failure.
     #[setting(default = 0, range = 0..=100, label = "Attempts until skipped", system("Spring Kafka", 10))]
     pub attempts: u32,
     /// One thread processes the events of all partitions of a worker, as Spring Kafka does by default.

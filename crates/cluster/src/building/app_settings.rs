@@ -50,7 +50,17 @@ pub(super) fn app_settings(
         PublishAcks::All => Acks::All,
     };
     let logs = design.called_by(part).filter(|wire| is_to_log(plan, wire));
-    let mut logs = logs.map(|wire| publishing(plan, wire, (acks, LINGER), ms(service.timeout_ms)));
+    let attempt_timeout = ms(service
+        .retries
+        .as_ref()
+        .map_or(f64::MAX, |retries| retries.attempt_timeout_ms)
+        .min(service.timeout_ms));
+    let mut logs = logs.map(|wire| {
+        // A producer retries by itself until the service's time-out. Each of its attempts is one request.
+        let mut log = publishing(plan, wire, (acks, LINGER), ms(service.timeout_ms));
+        log.producing.request_timeout = log.producing.request_timeout.min(attempt_timeout);
+        log
+    });
     let (mut caches, mut searches) = (caches.into_iter(), searches.into_iter());
     AppSettings {
         callees,
@@ -78,10 +88,7 @@ pub(super) fn app_settings(
             timeout: ms(service.pool_timeout_ms),
             shed_after: None,
         },
-        timeout: match &service.retries {
-            Some(retries) => ms(retries.attempt_timeout_ms.min(service.timeout_ms)),
-            None => ms(service.timeout_ms),
-        },
+        timeout: attempt_timeout,
         cache_timeout: ms(service.cache_timeout_ms),
         transaction_retries: service.transaction_retries,
         retries: service.retries.as_ref().map(retries),

@@ -6,9 +6,12 @@ use faultline_engine::SimTime;
 use faultline_measure::summary::Summary;
 use faultline_workload::operation::Cause;
 
-/// Returns the total number of retries by all query proxies. A crash resets a proxy's count.
+/// Returns the total number of retries by query proxies and services. A crash resets a node's count.
 fn retries(view: ClusterView<'_>) -> u64 {
-    view.nodes().filter_map(|(_, node)| node.gauges().query_retries).sum()
+    view.nodes()
+        .map(|(_, node)| node.gauges())
+        .filter_map(|gauges| gauges.query_retries.or(gauges.call_retries))
+        .sum()
 }
 
 /// Returns a cluster's request counts, latencies, data anomalies and cost since the start of the run.

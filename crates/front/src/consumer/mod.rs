@@ -24,8 +24,8 @@
 //!
 //! Each event takes its core time just before it is written. So a large fetch does not delay answers or heartbeats.
 //!
-//! From a queue, each thread takes one message, and deletes it when it is done. If a call fails, the worker drops or rejects the
-//! message, and the queue delivers it again.
+//! From a queue, each thread takes one message, and deletes it when it is done. If a call fails as often as the worker attempts it,
+//! by default once, the worker drops or rejects the message, and the queue delivers it again.
 //!
 //! A worker can write an event to a store, a search index, another log or queue, a service or a provider. It can remove the row from
 //! a cache or a CDN. In a store that has the last word on other rows, it writes rows of its own, such as a thumbnail, or one row for each

@@ -287,7 +287,8 @@ impl Consumer {
         if self.failures == TROUBLE_AFTER {
             ctx.output(FrontEvent::StoreGone { worker: ctx.id() });
         }
-        if matches!(self.settings.source, Source::Queue { .. }) {
+        let is_of_queue = matches!(self.settings.source, Source::Queue { .. });
+        if is_of_queue && self.settings.attempts.is_none_or(|most| attempt >= most) {
             // The queue redelivers the message.
             report_released(part.events.pop_front(), ctx);
             self.under_way.remove(id.0);

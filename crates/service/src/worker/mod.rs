@@ -66,8 +66,8 @@ use writing::DatabaseClient;
 
 /// Time after which unacknowledged dead letters are resent.
 const DEAD_LETTER_TIMEOUT: SimDuration = SimDuration::from_ms(2_000);
-/// Time-out of a worker's request to the object store.
-const OBJECT_TIMEOUT: SimDuration = SimDuration::from_ms(5_000);
+/// The time-out of a request to the object store, as a multiple of the write time-out: objects are larger than rows.
+const OBJECT_TIMEOUT_FACTOR: f64 = 5.0;
 /// Maximum number of in-flight requests of one kind, which allows several for each partition.
 const REQUESTS_MAX: usize = 4_096;
 /// CPU time that a worker needs to handle any reply.
@@ -126,7 +126,10 @@ impl Worker {
             parts: Table::default(),
             partitions_worked: Heaviest::default(),
             videos_counted: Heaviest::default(),
-            objects: PendingTable::new(OBJECT_TIMEOUT, REQUESTS_MAX),
+            objects: PendingTable::new(
+                settings.processing.write_timeout.scaled(OBJECT_TIMEOUT_FACTOR),
+                REQUESTS_MAX,
+            ),
             dead_letters: PendingTable::new(DEAD_LETTER_TIMEOUT, REQUESTS_MAX),
             store,
             inbox: Inbox::default(),
