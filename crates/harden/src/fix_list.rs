@@ -5,6 +5,7 @@
 
 use faultline_fixes::{Change, Fix};
 use faultline_scenario::design::Design;
+use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use std::collections::BTreeMap;
 
@@ -137,8 +138,12 @@ impl<O: Clone> FixList<O> {
             return true;
         }
         let key = (change.fix, change.part.clone());
+        // An in-memory store replicates only asynchronously, so its failover can lose acknowledged writes.
+        let is_in_memory =
+            self.design.parts_of(Kind::Cache).any(|part| self.design.parts[part].key == change.part);
+        let effect = if change.fix == Fix::Failover && is_in_memory { Fix::Asynchronous } else { change.fix };
         if self.attempts.get(&key) == Some(&ATTEMPTS_MAX)
-            || self.promises.iter().any(|promise| change.fix.works_against(*promise))
+            || self.promises.iter().any(|promise| effect.works_against(*promise))
         {
             return false;
         }

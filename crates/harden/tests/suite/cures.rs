@@ -280,3 +280,11 @@ fn a_counterexample_that_does_not_recur_adds_no_fix() {
     assert_eq!(fixes(&hardening, 0), [(Fix::Persistence, "cache".to_string())]);
     assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept));
 }
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn a_store_in_memory_that_must_answer_and_lose_nothing_gets_no_asynchronous_replica() {
+    let hardening = hardened(request(&design("people>app app>cache"), &[NO_LOSS, ANSWERED], "one-crash"), 2);
+    assert!(fixes(&hardening, 0).contains(&(Fix::DatabaseInstead, "cache".to_string())));
+    assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept));
+}
