@@ -237,7 +237,12 @@ fn check(seed: u64) -> Result<bool, String> {
         // Of two faults that each suffice, the removal of one changes nothing either.
         let is_idle = is_same(all, without) && is_same(with(&|other| other == fault), with(&|_| false));
         let ends_harm = all >= FAILURES_MIN && 10 * without <= all;
-        if is_idle && blamed.contains(&fault) || ends_harm && !blamed.contains(&fault) {
+        // A fault that adds a few failures to many is rightly blamed for exactly those.
+        let own = session.clusters()[0].causes().iter().filter(|cause| {
+            cause.effect == faultline_cluster::causes::Effect::Failures && cause.fault == Some(fault)
+        });
+        let is_exact = without < all && own.map(|cause| cause.count).sum::<u64>() == all - without;
+        if is_idle && !is_exact && blamed.contains(&fault) || ends_harm && !blamed.contains(&fault) {
             let sentences = Vec::from_iter(
                 causes(&session).into_iter().map(|cause| (cause.fault, cause.share, cause.sentence)),
             );
