@@ -40,6 +40,7 @@ fn check_programs(scratch: &str, options_for: impl Fn(&str, bool) -> Option<Vec<
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn plain_mistakes_are_found_and_right_programs_hold() {
     // Shrinking an endless loop or a storm takes seconds.
     let is_slow = |name: &str| HARD.contains(&name) || ["counter-05.js", "broadcast-04.js"].contains(&name);

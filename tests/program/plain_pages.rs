@@ -167,6 +167,7 @@ fn translations_and_the_sitemap_are_linked_only_by_absolute_addresses() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_site_at_the_root_of_its_host_gets_a_robots_file_unless_it_has_its_own() {
     let site = teachers_site("plain-robots");
     let robots_at = |address: &str| {

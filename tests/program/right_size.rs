@@ -10,6 +10,7 @@ use faultline::sweep::space::{self, Space};
 use serde_json::{Value, json};
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn one_cluster_alone_runs_as_it_does_beside_the_others() {
     for name in ["zone-partition", "primary-crash"] {
         let report = json_of(&["run", name, "--seed", "3", "--json"]);

@@ -130,6 +130,7 @@ fn a_row_has_what_the_run_itself_reports() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn every_figure_of_every_report_has_a_column() {
     for preset in PRESETS {
         let mut scenario = preset.scenario().expect("it is valid");

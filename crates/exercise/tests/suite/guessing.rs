@@ -36,6 +36,7 @@ fn no_constant_answer_scores_much_better_than_chance() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn most_students_of_a_class_get_different_cases() {
     let mut failures = Vec::new();
     for (kind, level) in samples::families().flat_map(|kind| Level::ALL.map(|level| (kind.name, level))) {

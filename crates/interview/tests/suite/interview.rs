@@ -163,6 +163,7 @@ fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn follow_ups_and_evidence_are_runs_of_the_candidates_own_design() {
     let (question, mut results) = (question("url-shortener"), Results::default());
     let brief = Brief::new(&question, None);

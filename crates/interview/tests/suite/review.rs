@@ -89,6 +89,7 @@ fn a_former_edition_keeps_its_grade() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_dual_write_is_named_and_its_wire_comes_first() {
     let question = with_only("payment", &["effect"]);
     let mut wires = question.candidates.strong["wires"].clone();

@@ -439,6 +439,7 @@ fn drawn_faults_leave_the_counts_exact(seeds: std::ops::Range<u64>) {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn forty_drawn_runs_count_exactly() {
     drawn_faults_leave_the_counts_exact(0..40);
 }

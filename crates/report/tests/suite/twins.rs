@@ -264,6 +264,7 @@ fn every_recording_has_a_twin() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn the_manual_shows_both_sides_as_they_are() {
     let table = assert_agree(1);
     assert!(
