@@ -64,6 +64,10 @@ pub fn show() {
     line("duration with a replica away for half", &replica_away(10_000), &replica_away(100_000));
     line("transactions of isolation-levels", &transactions, &ten_times_as_long(&transactions));
     line("nodes and load of a ring of 50", &ring(50), &ring(500));
+    let chat = Run::of(PROGRAM, &["show", "chat-shard-key"], &Value::Null).answer;
+    let larger =
+        serde_json::from_str(&chat.to_string().replace("M rows", "0M rows").replace("M values", "0M values"));
+    line("rows of chat-shard-key", &chat, &larger.expect("it is still JSON"));
 }
 
 fn line(title: &str, small: &Value, large: &Value) {

@@ -38,6 +38,8 @@ const DESIGNS: [&str; 5] = [
     "people>app app>files",
 ];
 
+const TABLES: &str = "CREATE TABLE t (id INT PRIMARY KEY); -- 20 rows";
+
 /// One added setting, with a value other than its default.
 struct Case {
     /// The setting's path as sweeps and figures write it.
@@ -106,14 +108,19 @@ fn candidates(name: &str, schema: &Value) -> Vec<Value> {
         let choices = switch["choices"].as_array().into_iter().flatten().map(|choice| &choice["value"]);
         choices.chain([&switch["on"], &switch["off"]])
     });
-    offered.chain([&schema["minimum"], &schema["maximum"]]).cloned().collect()
+    let texts = [json!(TABLES), json!({"get": ["SELECT id FROM t WHERE id = ?"]})];
+    offered.chain([&schema["minimum"], &schema["maximum"]]).cloned().chain(texts).collect()
 }
 
 fn cases() -> Vec<Case> {
     let (mut cases, schema) = (Vec::new(), json_schema());
     for (section, added) in additions::schemas(&mut schemars::SchemaGenerator::default()) {
         for name in added["properties"].as_object().into_iter().flat_map(|properties| properties.keys()) {
-            let (file, holder, part) = scenario_with(section);
+            let (mut file, holder, part) = scenario_with(section);
+            if name == "statements" {
+                file["workload"]["requests"] = json!({"get": {"steps": ["read"]}});
+                file.pointer_mut(&holder).expect("it has the part")["tables"] = TABLES.into();
+            }
             let pointer = format!("{holder}/{name}");
             assert_eq!(file.pointer(&pointer), None, "{pointer} is written at its default");
             let values = candidates(name, &schema["$defs"][section]["properties"][name]);
@@ -245,12 +252,16 @@ fn sweeps_and_lessons_set_and_keep_added_settings() {
         let listed =
             case.path.replace("[0]", "").replacen(&key, if key.is_empty() { "" } else { ".parts" }, 1);
         let is_listed = settings().iter().any(|setting| setting.path.starts_with(&listed));
-        assert!(is_listed, "sweeps do not list {listed}");
+        // A sweep varies numbers and choices. SQL only has to survive one.
+        let is_sql = ["tables", "statements"].contains(&case.name.as_str());
+        assert!(is_listed || is_sql, "sweeps do not list {listed}");
 
         let swept = |scenario: &Scenario, vary: String| {
             Plan::new(scenario, &[vary], None).expect("it is a sweep").scenario_of(0).expect("it is valid")
         };
-        case.assert_in("a sweep of it", &swept(&case.unset, format!("{}={}", case.path, case.value)));
+        if !is_sql {
+            case.assert_in("a sweep of it", &swept(&case.unset, format!("{}={}", case.path, case.value)));
+        }
         case.assert_in("a sweep of the load", &swept(&case.set, "workload.rate_per_s=7".to_string()));
 
         let mut figure = Figure::of("drawn");

@@ -231,7 +231,7 @@ fn a_short_link_holds_the_very_same_scenario() {
 fn the_format_is_learnt_in_small_pieces() {
     let mut assistant = Assistant::new(&[]);
     let tools = assistant.ask("tools/list", json!({})).to_string();
-    assert!(tools.len() < 11_500 && !tools.contains("$ref"), "{tools}");
+    assert!(tools.len() < 12_000 && !tools.contains("$ref"), "{tools}");
     let models =
         faultline::scenario::fault_model::FaultModel::ready_made().map(|(name, ..)| name.to_string());
     for name in faultline::scenario::promise::Promise::ALL.iter().map(ToString::to_string).chain(models) {

@@ -95,6 +95,7 @@ fn the_scenario_format_uses_nothing_that_is_derived_from_it() {
             "regions",
             "script_clients",
             "service_tables",
+            "tables",
             "compat",
         ],
         &["validate"],

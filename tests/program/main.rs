@@ -28,6 +28,7 @@ mod plain_pages;
 mod plans;
 mod portability;
 mod program_figures;
+mod query;
 mod released;
 mod right_size;
 mod scripting;

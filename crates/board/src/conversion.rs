@@ -34,7 +34,13 @@ impl Drawing {
         let is_named = self.name(key) != old.name_of(key, "");
         let name = is_named.then(|| self.name(key));
         fields(self.design_mut()).remove("plain_names");
+        let section = self.design()["parts"][key][old.name()].clone();
         *inner(inner(self.design_mut(), "parts"), key) = json!({kind.name(): kind.at_first()});
+        for field in
+            ["tables", "statements"].into_iter().filter(|_| matches!(kind, Kind::Database | Kind::Ring))
+        {
+            section.get(field).into_iter().for_each(|kept| self.set(key, field, kept.clone()));
+        }
         name.iter().for_each(|name| self.rename(key, name));
         self.callers(key, |_| true).iter().for_each(|caller| self.set_caching((caller, key), None));
     }

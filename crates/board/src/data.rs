@@ -117,6 +117,11 @@ pub fn name_data(scenario: &mut Value, cluster: usize, wire: (&str, &str), typed
     let kinds: Vec<&String> = typed.iter().map(|(kind, _)| kind).collect();
     let Some(design) = scenario.pointer_mut(&format!("/clusters/{cluster}/design")) else { return };
     set_on_wire(design, wire, "data", (!kinds.is_empty()).then(|| json!(kinds)));
+    // Workers that fill the store with rows of no named kind now write the kind that is read there.
+    let feeds = design["wires"].as_array_mut().into_iter().flatten();
+    for feed in feeds.filter(|feed| feed["to"] == wire.1 && feed["into"] == wire.1 && !kinds.is_empty()) {
+        feed["into"] = json!(kinds[0]);
+    }
     sync_workload_kinds(scenario);
     share_out(scenario, &typed);
 }
@@ -141,7 +146,7 @@ pub fn name_derived(scenario: &mut Value, cluster: usize, wire: (&str, &str), ty
 
 /// Sets a field of a wire, or removes it if `value` is `None`. A wire with no fields besides its ends is
 /// stored as a pair.
-fn set_on_wire(design: &mut Value, wire: (&str, &str), field: &str, value: Option<Value>) {
+pub(super) fn set_on_wire(design: &mut Value, wire: (&str, &str), field: &str, value: Option<Value>) {
     let wires = design.get_mut("wires").and_then(Value::as_array_mut);
     let Some(found) = wires.into_iter().flatten().find(|other| ends(other) == Some(wire)) else { return };
     if !found.is_object() {
@@ -286,7 +291,7 @@ pub(super) fn claim_kinds(scenario: &mut Value, cluster: usize, can_add_kinds: b
     }
 }
 
-fn named(wire: &Value) -> Vec<&str> {
+pub(super) fn named(wire: &Value) -> Vec<&str> {
     wire["data"].as_array().into_iter().flatten().filter_map(Value::as_str).collect()
 }
 

@@ -8,6 +8,7 @@
 //! - [`products`] is the palette's search, [`patterns`] adds common patterns, and [`conversion`] changes a part's kind.
 //! - [`data`] edits the kinds of data on wires, [`requests`] the kinds of request, and [`load`] the request
 //!   rate.
+//! - [`tables`] edits tables and statements, and [`holders`] gives each kind of data its store.
 //! - [`Clipping`] implements copy and paste, and [`History`] undo and redo.
 //! - [`layout`] positions the boxes, and [`routes`] routes the wires.
 //! - [`duplicate_design`] and its sibling functions edit whole designs.
@@ -22,6 +23,8 @@ pub mod data;
 mod designs;
 mod drawing;
 mod history;
+#[doc(hidden)]
+pub mod holders;
 pub mod layout;
 pub mod load;
 pub mod meanings;
@@ -35,6 +38,8 @@ pub mod regions;
 pub mod replication;
 pub mod requests;
 pub mod routes;
+#[doc(hidden)]
+pub mod tables;
 #[doc(hidden)]
 pub mod user_groups;
 pub mod wire;

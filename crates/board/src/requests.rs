@@ -11,7 +11,9 @@
 use super::data::{kind, sync_workload_kinds};
 use super::drawing::{fields, inner};
 use faultline_quantity::typed::{Field, Reading};
+use faultline_scenario::requests::idle_label;
 use faultline_scenario::requests::statement::Statement;
+use faultline_scenario::tables::are_statements;
 use serde_json::{Map, Value, json};
 
 /// The default name of a request that the user typed into the request editor without one.
@@ -28,12 +30,29 @@ pub fn requests_of(scenario: &Value) -> String {
     // Numbers stand on all lines or on none.
     let has_shares = kinds.is_some_and(|kinds| kinds.values().any(|kind| share(kind) != "1"));
     let line = |(name, kind): (&String, &Value)| {
-        let steps = kind["steps"].as_array().into_iter().flatten().filter_map(Value::as_str);
-        let steps: Vec<String> = steps.map(|step| step.replace('_', " ")).collect();
         let share = if has_shares { format!("{} ", share(kind)) } else { String::new() };
-        format!("{share}{name}: {}", steps.join(", "))
+        format!("{share}{name}: {}", steps_in_line(kind))
     };
     kinds.into_iter().flatten().map(line).collect::<Vec<String>>().join("\n")
+}
+
+fn steps_in_line(request: &Value) -> String {
+    let steps = Vec::from_iter(
+        request["steps"].as_array().into_iter().flatten().filter_map(Value::as_str).map(String::from),
+    );
+    if are_statements(&steps) {
+        Vec::from_iter(steps.join("; ").split_whitespace()).join(" ")
+    } else {
+        steps.join(", ").replace('_', " ")
+    }
+}
+
+/// Returns the warnings about the steps of a scenario's requests.
+pub fn warnings(scenario: &Value) -> Vec<String> {
+    let requests = scenario["workload"]["requests"].as_object().into_iter().flatten();
+    let warning =
+        |(_, request): (_, &Value)| idle_label(request["steps"].as_array()?.iter().filter_map(Value::as_str));
+    requests.filter_map(warning).collect()
 }
 
 /// Splits a request's title into its first word (its share of the load, if it is a number) and the rest. A
@@ -50,7 +69,11 @@ fn share_and_name(title: &str) -> (&str, &str) {
 pub fn write_requests(scenario: &mut Value, written: &str) {
     let mut kinds = Map::new();
     for line in written.lines().filter(|line| !line.trim().is_empty()) {
-        let (title, steps) = line.split_once(':').unwrap_or(("", line));
+        // A colon can also begin a parameter.
+        let has_title = |(title, _): &(&str, &str)| {
+            !(are_statements(&[title.to_string()]) && title.split_whitespace().count() > 3)
+        };
+        let (title, steps) = line.split_once(':').filter(has_title).unwrap_or(("", line));
         let (first, rest) = share_and_name(title.trim());
         let (share, title) = match Field::called("").read(first) {
             Reading::Number(share) => (json!(share), rest),
@@ -65,7 +88,13 @@ pub fn write_requests(scenario: &mut Value, written: &str) {
         while kinds.contains_key(&name) {
             name.push('2');
         }
-        let steps: Vec<String> = steps.split(',').map(step).filter(|step| !step.is_empty()).collect();
+        let (before, sql) = (&scenario["workload"]["requests"][&name], [steps.trim().to_string()]);
+        let steps = match are_statements(&Vec::from_iter(steps.split(',').take(1).map(String::from))) {
+            // The line shows statements without their line breaks.
+            true if steps_in_line(before) == sql[0] => before["steps"].clone(),
+            true => json!(sql),
+            false => steps.split(',').map(step).filter(|step| !step.is_empty()).collect(),
+        };
         let kind =
             if share == 1.0 { json!({"steps": steps}) } else { json!({"share": share, "steps": steps}) };
         kinds.insert(name, kind);
@@ -76,6 +105,7 @@ pub fn write_requests(scenario: &mut Value, written: &str) {
     } else {
         workload.insert("requests".to_string(), Value::Object(kinds));
     }
+    crate::tables::forget_lost_requests(scenario);
     sync_workload_kinds(scenario);
 }
 
@@ -99,7 +129,11 @@ pub fn sql_of(scenario: &Value) -> String {
     let of_request = |(name, steps): (&String, Vec<Statement>)| {
         steps.iter().fold(format!("-- {name}"), |sql, step| sql + "\n" + &step.sql())
     };
-    statements(scenario).map(of_request).collect::<Vec<String>>().join("\n\n")
+    statements(scenario)
+        .filter(|(_, steps)| !steps.is_empty())
+        .map(of_request)
+        .collect::<Vec<String>>()
+        .join("\n\n")
 }
 
 /// Returns the data categories, such as `seats`, that the scenario's requests access.

@@ -187,6 +187,8 @@ pub fn taken_over(run: ShareLink) -> Scenario {
     let mut script = Script { start_ms, clients: first_clients(&scenario), ..Script::default() };
     let kinds = scenario.workload.data.keys().take(KEYS_SHOWN_MAX);
     match kinds.len() {
+        // Tables have their rows already.
+        _ if crate::statements::first_statement(&scenario).is_some() => {}
         // A total of sums has no row that could be given a first value.
         _ if scenario.counts_views() || kinds.len() <= 1 && has_only_sums(&scenario) => {
             script.watch = vec![Label::Number(0)]

@@ -24,6 +24,8 @@ mod raft;
 mod scenes;
 #[doc(hidden)]
 pub mod stages;
+#[doc(hidden)]
+pub mod statements;
 pub mod table;
 mod values;
 mod words;

@@ -165,6 +165,9 @@ impl SceneBuilder<'_> {
                 {
                     self.keys = runner.cast().key(key).into_iter().collect();
                 }
+                if request.statement().is_some() {
+                    self.keys = runner.focus().keys.clone();
+                }
                 let Some(client) = runner
                     .cast()
                     .client(&request.client)
@@ -195,7 +198,7 @@ impl SceneBuilder<'_> {
                     request: request.describe(),
                     sent: scene,
                     ended,
-                    answer: words,
+                    answer: words + &answer.map(|answer| subject.listed_rows(answer)).unwrap_or_default(),
                     tone,
                     leaves_open: self.is_open_after(client, &request.verb, answer),
                 });
@@ -226,7 +229,8 @@ impl SceneBuilder<'_> {
     fn rows_of(&self, answer: &Answer) -> Vec<Row> {
         let (done, subject) = (answer.done, self.subject);
         let (words, _) = subject.answer(answer);
-        if done.kind != OperationKind::Read || !done.outcome.is_ok() || answer.returned.len() > 1 {
+        let is_value = done.kind == OperationKind::Read && subject.statement_summary(answer).is_none();
+        if !is_value || !done.outcome.is_ok() || answer.returned.len() > 1 {
             return vec![Row { note: words, ..Row::default() }];
         }
         let is_count =

@@ -65,13 +65,20 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
         );
     }
     let rows: Vec<String> = report.final_rows.iter().map(|(key, value)| format!("{key} = {value}")).collect();
+    // The rows of tables are too many to list.
+    if !rows.is_empty() || run.catalog().is_none() {
+        let rows = if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") };
+        let _ = write!(out, "\nin the end: {rows}");
+    }
     let _ = writeln!(
         out,
-        "\nin the end: {}\nstale reads: {}, confirmed writes that were lost: {}",
-        if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") },
+        "\nstale reads: {}, confirmed writes that were lost: {}",
         run.recorder().counts.stale_reads,
         run.lost_writes_and_views()
     );
+    if let Some(catalog) = run.catalog().filter(|_| runner.script().statements().next().is_some()) {
+        let _ = writeln!(out, "{}", text!("hand.statement-note", scale = catalog.data.scale.0));
+    }
     for cycle in TransactionsReport::of(run).into_iter().flat_map(|transactions| transactions.cycles) {
         let _ = writeln!(out, "anomaly: {} ({}): {}", cycle.anomaly, cycle.class, cycle.cycle);
     }
@@ -100,7 +107,8 @@ fn answer(subject: &Subject, step: usize) -> String {
             format!(", blocked until step {last}")
         }
     });
-    format!("  →  {answer}{}", blocked.unwrap_or_default())
+    let rows = result.answer.as_ref().map(|answer| subject.listed_rows(answer)).unwrap_or_default();
+    format!("  →  {answer}{}{}", blocked.unwrap_or_default(), rows.replace('\n', "\n         "))
 }
 
 /// Writes the notable snapshots of one step, followed by the values that each node holds in the last

@@ -256,6 +256,7 @@ impl<'a> Subject<'a> {
     /// Summarizes an operation's result in a word or two, with the tone in which it is shown.
     pub fn answer(&self, answer: &Answer) -> (String, Tone) {
         let value = match answer.done.outcome {
+            _ if let Some(summary) = self.statement_summary(answer) => summary,
             Outcome::Ok if answer.done.kind == OperationKind::Commit => {
                 return (text!("hand.answer.committed").to_string(), Tone::Good);
             }
@@ -336,6 +337,8 @@ pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
 pub(crate) fn label(subject: &Subject, payload: &RowPayload) -> &'static str {
     let is_statement = payload.operation.is_some_and(|id| subject.is_statement(id));
     match payload.purpose {
+        Purpose::Request(_) if subject.is_of_query(payload) => text!("hand.label.query"),
+        _ if subject.is_of_query(payload) && !payload.values.is_empty() => text!("hand.label.rows"),
         Purpose::Request(OperationKind::Delete) | Purpose::CacheRemove => text!("hand.label.delete"),
         Purpose::Request(OperationKind::Commit | OperationKind::Decide | OperationKind::CommitPrepared)
         | Purpose::Verdict { commits: true } => {

@@ -20,6 +20,8 @@
 pub mod assumptions;
 pub mod calls;
 mod compat;
+#[doc(hidden)]
+pub mod copied_rows;
 pub mod dependencies;
 pub mod elle;
 pub mod history;

@@ -5,6 +5,7 @@
 mod causes;
 mod compat;
 mod queries;
+mod requests;
 mod second_runs;
 mod stores;
 mod views;

@@ -120,6 +120,32 @@ pub enum Report {
         request: u64,
         is_refused: bool,
     },
+    /// A client has finished a request of the named kind with this index. The counts are zero unless it consists
+    /// of statements.
+    Finished {
+        request: u8,
+        is_ok: bool,
+        is_failure: bool,
+        latency_ns: u64,
+        shard_queries: u32,
+        rows_written: u32,
+        rows_examined: u64,
+    },
+    /// A client has sent the write `source` of the row `source_key`, which the write `by` repeats in the index
+    /// entry or copy `key`.
+    Owes {
+        source: u64,
+        source_key: u32,
+        by: u64,
+        key: u32,
+    },
+    /// A request of the named kind with this index has read an index entry or a copy in this version.
+    ReadCopy {
+        request: u8,
+        key: u32,
+        version: u64,
+        invoked_ns: u64,
+    },
     /// A store adds to an aggregated count that is not a replicated counter. `is_applied` is false if the
     /// addition becomes visible only at commit.
     Added {

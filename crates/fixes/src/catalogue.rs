@@ -100,6 +100,8 @@ pub enum Fix {
     IdempotencyKeys,
     CallLater,
     Gateway,
+    /// Adds the indexes that the statements of a database lack.
+    Indexes,
 }
 
 use Fix::*;
@@ -244,6 +246,7 @@ impl Fix {
             IdempotencyKeys => text!("fix.idempotency-keys").to_string(),
             CallLater => text!("fix.call-later").to_string(),
             Gateway => text!("fix.gateway").to_string(),
+            Indexes => text!("fix.indexes").to_string(),
         }
     }
 }

@@ -99,7 +99,10 @@ pub fn against_promise(run: &ClusterRun, promise: Promise, parts: &[usize]) -> V
     };
     let design = &run.blueprint().design;
     let parts = Vec::from_iter(parts.iter().flat_map(|part| write_path(design, *part)));
-    applicable(run, fixes.iter().flat_map(|fix| parts.iter().map(|part| (*fix, *part))))
+    // A scan is slow without any fault, so no cause points to its database.
+    let scanned = design.parts_of(Kind::Database).filter(|_| matches!(promise, Promise::P99Below { .. }));
+    let generic = fixes.iter().flat_map(|fix| parts.iter().map(|part| (*fix, *part)));
+    applicable(run, scanned.map(|part| (Indexes, part)).chain(generic))
 }
 
 /// Turns pairs of fix and part into changes, keeping those that suit the workload and give a new, distinct
@@ -114,7 +117,8 @@ fn applicable(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize)>) -> Vec<
         _ => true,
     };
     for (fix, part) in all.filter(suits_workload) {
-        let change = Change::new(fix, &design.parts[part].key);
+        let indexes = if fix == Indexes { missing_indexes(run, part) } else { Vec::new() };
+        let change = Change { indexes, ..Change::new(fix, &design.parts[part].key) };
         if let Some(result) = change.applied_to(design, timeout_ms).filter(|result| !results.contains(result))
         {
             changes.push(change);
@@ -122,6 +126,15 @@ fn applicable(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize)>) -> Vec<
         }
     }
     changes
+}
+
+/// Returns the indexes that the named requests lack on a store.
+fn missing_indexes(run: &ClusterRun, part: usize) -> Vec<String> {
+    let Some(catalog) = run.catalog() else { return Vec::new() };
+    let plans = catalog.named_plans().map(|(.., plan)| plan);
+    let all =
+        plans.flat_map(|plan| faultline_query::cures::missing_indexes(&catalog.data.schema, plan, part));
+    Vec::from_iter(std::collections::BTreeSet::from_iter(all))
 }
 
 /// Returns a part's write path: the part, its transitive callers (the nearest first), and the parts that any
@@ -180,10 +193,10 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<Candidates> {
         M::Restore | M::Loss(LossCause::Restore) => &[(Own, &[FrequentBackups])],
 
         M::Overload | M::ThunderingHerd | M::BackgroundWork => OVERLOAD,
-        M::HotPartition => &[(Waiters, &[JoinRequests]), (Own, &[LargerMachine, ReadReplicas])],
+        M::HotPartition => &[(Waiters, &[JoinRequests]), (Own, &[Indexes, LargerMachine, ReadReplicas])],
         M::LostCapacity | M::CacheAway | M::ColdCache => &[
             (Own, &[JoinRequests]),
-            (Peer, &[ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas]),
+            (Peer, &[Indexes, ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas]),
             (Own, &[MoreNodes]),
         ],
         M::RetryStorm => {
@@ -193,9 +206,9 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<Candidates> {
             ];
         }
         M::ScaleIn => &[(Own, &[ScaleByRequests, ScaleInLater])],
-        M::PoolExhaustion => &[(Own, &[LargerPools, MoreNodes])],
+        M::PoolExhaustion => &[(Own, &[Indexes, LargerPools, MoreNodes])],
         M::Throttling => &[(Own, &[CallLater])],
-        M::ShortTimeout => &[(Waiters, &[LongTimeout])],
+        M::ShortTimeout => &[(Own, &[Indexes]), (Waiters, &[LongTimeout])],
         M::MetadataLock => &[(Own, &[ShortLockWait, OnlineSchemaChange])],
         M::AbandonedLocks => &[(Own, &[EndIdleTransactions])],
         M::Conflicts => &[(Callers, &[TransactionRetries])],
@@ -225,7 +238,7 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<Candidates> {
     vec![list]
 }
 
-const OVERLOAD: Candidates = &[(Own, &[ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas])];
+const OVERLOAD: Candidates = &[(Own, &[Indexes, ScaleOutSooner, MoreNodes, LargerMachine, ReadReplicas])];
 
 /// The fixes that let a design tolerate the loss of an entire part.
 const AGAINST_PART_LOSS: Candidates = &[

@@ -28,11 +28,14 @@ pub struct Change {
     pub part: String,
     /// How many times the fix is applied; see [`Fix::times_max`].
     pub times: u8,
+    /// For [`Fix::Indexes`], each index as `table (columns)`. They follow from the workload, not from the design.
+    #[serde(default)]
+    indexes: Vec<String>,
 }
 
 impl Change {
     pub fn new(fix: Fix, part: &str) -> Change {
-        Change { fix, part: part.to_string(), times: 1 }
+        Change { fix, part: part.to_string(), times: 1, indexes: Vec::new() }
     }
 
     /// Applies the change to a copy of `design`. The result is not validated. Returns `None` if the design
@@ -43,6 +46,7 @@ impl Change {
             let mut section = design.drawn().parts[&self.part].clone();
             let context = settings::Context { design, part, timeout_ms };
             (0..self.times).for_each(|_| settings::edit(self.fix, &mut section, &context));
+            self.indexes.iter().for_each(|index| settings::add_index(&mut section, index));
             (section != design.drawn().parts[&self.part]).then(|| {
                 let mut drawn = design.drawn().clone();
                 drawn.parts.insert(self.part.clone(), section);
@@ -75,6 +79,10 @@ impl Change {
 
     /// Returns the change's human-readable title. `changed` is the design with the change applied.
     pub fn title(&self, changed: &Design) -> String {
+        if !self.indexes.is_empty() {
+            let (count, indexes) = (self.indexes.len(), self.indexes.join(faultline_texts::separator()));
+            return faultline_texts::text!("fix.these-indexes", count, indexes);
+        }
         let count = changed.drawn().parts.get(&self.part).cloned().and_then(|mut section| match self.fix {
             Fix::LargerMachine => settings::machine(&mut section).map(|machine| machine.cores.into()),
             _ => settings::nodes(&mut section).map(|(nodes, _)| *nodes),

@@ -53,6 +53,19 @@ pub(crate) fn is_behind_service(design: &Design, part: usize) -> bool {
     design.callers_of(part).any(|caller| matches!(design.kind_of(caller), Kind::Service | Kind::Cache))
 }
 
+/// Declares an index, given as `table (columns)`, unless this has been done before.
+pub(crate) fn add_index(section: &mut PartSection, index: &str) {
+    let (PartSection::Database(sql), statement) = (section, format!("CREATE INDEX ON {index};")) else {
+        return;
+    };
+    sql.edit_added(|added| {
+        if !added.tables.contains(&statement) {
+            let end = if added.tables.trim_end().ends_with(';') { "" } else { "\n;" };
+            added.tables = format!("{}{end}\n{statement}\n", added.tables.trim_end());
+        }
+    });
+}
+
 fn raise<T: PartialOrd>(value: &mut T, least: T) {
     if *value < least {
         *value = least;

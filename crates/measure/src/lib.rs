@@ -19,7 +19,10 @@ pub mod growth;
 pub mod latency;
 pub mod limits;
 pub mod load;
+#[doc(hidden)]
+pub mod named_requests;
 pub mod off_time;
+#[doc(hidden)]
 pub mod recent;
 pub mod recorder;
 pub mod restores;

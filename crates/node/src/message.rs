@@ -63,6 +63,24 @@ pub enum Message {
     Reset,
 }
 
+impl Message {
+    /// Returns the request, or the first of several, that a caller sends to another part.
+    #[doc(hidden)]
+    pub fn first_call(&self) -> Option<&Request> {
+        match self {
+            Message::Request(request) => Some(request),
+            Message::Steps(steps) => steps.0.first(),
+            _ => None,
+        }
+    }
+
+    /// Returns the rows of the reply to a query.
+    #[doc(hidden)]
+    pub fn as_selected(&self) -> Option<&Selected> {
+        if let Message::Selected(selected) = self { Some(selected) } else { None }
+    }
+}
+
 /// The message classes of client requests and responses. Each protocol defines its other classes itself.
 pub const CLASS_REQUEST: u8 = 1;
 pub const CLASS_RESPONSE: u8 = 2;

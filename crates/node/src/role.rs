@@ -549,8 +549,12 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         Message::Ring(RingMessage::Propose { .. } | RingMessage::StoreBatch { .. }) => {
             settings.write_service.sample(stream) + encryption.per_io
         }
-        Message::Ring(RingMessage::Write { .. } | RingMessage::Repair { .. } | RingMessage::Hint { .. }) => {
-            settings.write_service.sample(stream) + encryption.per_io
+        Message::Ring(
+            RingMessage::Write { key, .. } | RingMessage::Repair { key, .. } | RingMessage::Hint { key, .. },
+        ) => {
+            // A secondary index is a hidden table, so each one takes a write of its own.
+            let indexes = settings.keys.catalog().map_or(0, |catalog| catalog.local_indexes(*key));
+            SimDuration(settings.write_service.sample(stream).0 * (1 + indexes)) + encryption.per_io
         }
         Message::Ring(
             RingMessage::Sync { rows, .. }
@@ -562,7 +566,9 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         }
         Message::Ring(RingMessage::Read { .. }) => settings.read_service.sample(stream),
         Message::Ring(RingMessage::ReadSlice { slice, .. }) => {
-            let rows = SimDuration(settings.row_service.sample(stream).0 * u64::from(slice.rows));
+            let rows =
+                settings.row_service.sample(stream).0.saturating_mul(slice.rows_examined(&settings.keys));
+            let rows = SimDuration(rows.min(u64::MAX >> 12));
             settings.read_service.sample(stream) + rows
         }
         Message::Ring(RingMessage::Gossip { .. }) => settings.gossip_service.sample(stream),

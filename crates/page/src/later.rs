@@ -94,6 +94,7 @@ const STYLED: &[&str] = &[
     "print",
     "program",
     "study",
+    "tables",
     "teach",
 ];
 

@@ -81,6 +81,7 @@ mod size_watch;
 mod sizing;
 mod storage;
 mod study;
+mod tables;
 mod teach;
 mod theme;
 mod view;

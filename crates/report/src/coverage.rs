@@ -140,6 +140,15 @@ pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged
     summarize(design, replicated.map(|part| (Cause::Replicated, part)).chain(totals))
 }
 
+/// Describes the results of queries whose age no checker knows: totals, long results and reference tables.
+pub(crate) fn unjudged_results(run: &ClusterRun) -> Option<Unjudged> {
+    let count = run.catalog().map(|_| run.recorder().unchecked).filter(|count| *count > 0)?;
+    Some(Unjudged::because(text!(
+        "promise.unjudged.results",
+        count = faultline_measure::written::whole(count)
+    )))
+}
+
 /// Describes the secondary leaderless stores of counters, whose losses go undetected while their rows are
 /// being written.
 pub(crate) fn unjudged_copies(run: &ClusterRun) -> Option<Unjudged> {

@@ -37,6 +37,8 @@ pub mod plots;
 pub mod promises;
 pub mod questions;
 mod recovery;
+#[doc(hidden)]
+pub mod requests;
 pub mod root_causes;
 pub mod run_report;
 pub mod script;

@@ -25,7 +25,8 @@
 use crate::copies::CopiesReport;
 use crate::coverage::{
     Unjudged, unjudged_ages, unjudged_chains, unjudged_copies, unjudged_counters, unjudged_events,
-    unjudged_reads, unjudged_sums, unjudged_transactions, unjudged_writes, unrecorded_operations,
+    unjudged_reads, unjudged_results, unjudged_sums, unjudged_transactions, unjudged_writes,
+    unrecorded_operations,
 };
 use crate::linearize::{Linearized, linearize};
 use crate::recovery;
@@ -135,7 +136,11 @@ fn misfit_under(
             (!design.reached().iter().any(has_primary))
                 .then(|| CoversNothing(text!("promise.misfit.no-primary")))
         }
-        Promise::StoresAgree if unjudged_sums(design).is_some() => None,
+        Promise::StoresAgree
+            if unjudged_sums(design).is_some() || faultline_scenario::tables::has_copies(design) =>
+        {
+            None
+        }
         Promise::StoresAgree => (!design.kinds(workload).any(writes_twice))
             .then(|| CoversNothing(text!("promise.misfit.one-store"))),
         Promise::Serializable | Promise::SnapshotIsolation if design.has_counters() => {
@@ -216,8 +221,12 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Optio
         {
             Some(counters)
         }
-        Promise::NeverOlderThan { .. } => Unjudged::in_run(run, unjudged_reads),
-        Promise::Linearizable => Unjudged::in_run(run, unrecorded_operations),
+        Promise::NeverOlderThan { .. } => {
+            Unjudged::in_run(run, unjudged_reads).or_else(|| unjudged_results(run))
+        }
+        Promise::Linearizable => {
+            Unjudged::in_run(run, unrecorded_operations).or_else(|| unjudged_results(run))
+        }
         Promise::Serializable
         | Promise::SnapshotIsolation
         | Promise::TotalUnchanged
@@ -330,7 +339,7 @@ impl PromiseStatus {
                 (CopiesReport { missing: missing @ 1.., .. }, _) => {
                     counted(missing, |count| text!("promise.found.copies-lack", count))
                 }
-                (_, 0) if let Some(lacking) = behind_copy(run) => lacking,
+                (_, 0) if let Some(lacking) = behind_copy(run).or_else(|| outdated_copies(run)) => lacking,
                 (_, 0) => measured(0.0, false, text!("promise.found.copies-complete").to_string()),
                 (_, diverged) => counted(diverged, |count| text!("promise.found.diverged", count)),
             },
@@ -546,5 +555,15 @@ fn linearizable(run: &ClusterRun) -> PromiseStatus {
         (0, Some(reason), 0) => undecided(Unjudged::because(reason)),
         (0, Some(_), stale) => counted(stale, |count| text!("promise.found.stale", count)),
         _ => PromiseStatus { at, ..counted(violated, |count| text!("promise.found.no-order", count)) },
+    }
+}
+
+/// Judges the index entries and copies of a run's tables, once its requests have ended. `None` if they all agree.
+fn outdated_copies(run: &ClusterRun) -> Option<PromiseStatus> {
+    let run = run.catalog().map(|_| run.drained())?;
+    match (run.wrong_copies(), run.outdated_copies()) {
+        (0, 0) => None,
+        (0, count) => Some(undecided(Unjudged::because(text!("promise.unjudged.outdated-copies", count)))),
+        (wrong, _) => Some(counted(wrong, |count| text!("promise.found.outdated-copies", count))),
     }
 }

@@ -4,7 +4,7 @@
 //! simulator is compared.
 
 use faultline_cluster::run::ClusterRun;
-use faultline_cluster::script::{Answer, Runner, StepResult};
+use faultline_cluster::script::{Answer, Runner, StatementResult, StepResult};
 use faultline_scenario::script::{Action, Label, Request, Verb};
 use faultline_session::Session;
 use faultline_workload::operation::{Cause, Number, Outcome};
@@ -80,11 +80,17 @@ impl ScriptReport {
 impl ClientReport {
     fn of(run: &ClusterRun, runner: &Runner, client: &Label) -> ClientReport {
         let mut report = ClientReport::default();
-        for (step, result) in runner.script().steps.iter().zip(runner.results()) {
+        for (index, (step, result)) in runner.script().steps.iter().zip(runner.results()).enumerate() {
             let Action::Send(request) = &step.action else { continue };
             report.waits += u32::from(request.client == *client && result.blocked_until.is_some());
             match (&result.answer, &request.verb) {
                 _ if request.client != *client || result.skipped_after.is_some() => {}
+                (Some(answer), _) if request.statement().is_some() && answer.done.outcome.is_ok() => {
+                    let is_write =
+                        matches!(runner.statement_result(index), Some(StatementResult::Written { .. }));
+                    *if is_write { &mut report.confirmed_writes } else { &mut report.reads } += 1;
+                    report.stale_reads += u32::from(answer.is_stale);
+                }
                 (Some(answer), verb) if !verb.has_key() && answer.done.outcome.is_ok() => {
                     report.commits += u32::from(*verb == Verb::Commit)
                 }
@@ -111,6 +117,12 @@ impl ClientReport {
 pub fn answer(runner: &Runner, step: usize) -> Value {
     let StepResult { answer, blocked_until, .. } = &runner.results()[step];
     let mut fields = match (&runner.script().steps[step].action, answer) {
+        _ if let Some(StatementResult::Rows { columns, rows }) = runner.statement_result(step) => {
+            json!({"columns": columns, "rows": rows})
+        }
+        _ if let Some(StatementResult::Written { rows, copies }) = runner.statement_result(step) => {
+            json!({"matched": rows, "copies": copies})
+        }
         (Action::Send(request), Some(answer)) => answer_to(runner, request, answer),
         (Action::Send(_), None) => json!({"skipped": true}),
         _ => json!({}),

@@ -3,6 +3,7 @@
 //! The structs of [`RunReport`] are released and cannot gain fields, so [`DetailedReport`] wraps them.
 
 use crate::explanations::{self, ExplanationReport};
+use crate::requests::{self, RequestReport, TablesReport};
 use crate::run_report::{ClusterReport, OwnedShare, OwnershipReport, PartReport, RunReport};
 use crate::storage::StorageReport;
 use crate::waiting::DrainedReport;
@@ -33,6 +34,10 @@ struct DetailedCluster {
     explanations: Vec<ExplanationReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
     drained: Option<DrainedReport>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    requests: BTreeMap<String, RequestReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    tables: Option<TablesReport>,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -127,6 +132,8 @@ fn detailed(mut report: ClusterReport, session: &Session, cluster: usize) -> Det
         report,
         explanations: explanations::reports(session, cluster),
         drained: DrainedReport::of(run, &session.scenario().workload),
+        requests: requests::requests(run, &session.scenario().workload),
+        tables: requests::tables(run),
     }
 }
 

@@ -350,6 +350,7 @@ pub struct RequestSection {
     /// are several, such as `read seats`. A transaction is written like this: `begin`, `read accounts[a] for update`,
     /// `require accounts[a] >= 10`, `subtract 10 from accounts[a]`, `add 10 to accounts[b]`, `commit`. Further steps
     /// are `write stock = stock - 1`, `insert payments[new]`, `delete`, `saga` and `compensate`.
+    /// If the stores have tables, the steps can be SQL statements instead, such as `SELECT * FROM seats WHERE id = ?`.
     #[setting(required, range = entries(1, 24, "steps"))]
     pub steps: Vec<String>,
 }

@@ -56,6 +56,8 @@ pub mod protocol;
 pub mod question;
 pub mod redraw;
 pub mod replay;
+#[doc(hidden)]
+pub mod request_figures;
 pub mod root_cause_words;
 pub mod run;
 pub mod schedule;

@@ -8,6 +8,7 @@ use crate::driver::Driver;
 use crate::explanation::Explanation;
 use crate::lanes::order::lane_of;
 use crate::protocol::{FromWorker, ToWorker};
+use crate::request_figures::DesignRequests;
 use crate::trace_view::{TraceAnswer, TraceQuestion};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
@@ -20,6 +21,8 @@ pub enum Request {
     /// Loads the code for traces in the background. It has no response.
     PrepareTraces,
     Trace(TraceQuestion),
+    /// Asks for the figures of the named requests in the design with this index.
+    NamedRequests(u8),
     /// Runs one job of hardening (JSON). The response is an [`Answer::Worked`](crate::question::Answer::Worked).
     Harden(String),
 }
@@ -32,6 +35,7 @@ pub enum Response {
     /// The explanations of the frame that follows.
     Explanations(Vec<Explanation>),
     Trace(TraceAnswer),
+    NamedRequests(DesignRequests),
 }
 
 impl From<ToWorker> for Request {
@@ -45,8 +49,8 @@ impl Request {
     pub fn direct_lanes(&self, lanes: usize) -> Range<usize> {
         match self {
             Request::PrepareTraces => 0..lanes,
-            Request::Trace(question) => {
-                let lane = lane_of(question.cluster, lanes);
+            Request::Trace(TraceQuestion { cluster, .. }) | Request::NamedRequests(cluster) => {
+                let lane = lane_of(*cluster, lanes);
                 lane..lane + 1
             }
             Request::Released(_) | Request::Harden(_) => 0..0,

@@ -8,7 +8,11 @@ use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::cause;
 use faultline_measure::written::decimals;
+use faultline_query::explanation::explain;
+use faultline_query::trial::Cost;
 use faultline_scenario::kind::Kind;
+use faultline_tables::catalog::Catalog;
+use faultline_tables::plan::Plan;
 use faultline_texts::text;
 use faultline_trace::{Activity, Request, Span, Trace, Waiting};
 use faultline_workload::operation::{Cause as Error, Outcome};
@@ -121,11 +125,20 @@ impl Traced<'_> {
     /// Returns what the request asks, such as `write P00123`.
     pub fn operation(&self) -> String {
         let Request { kind, key, .. } = self.trace.request;
-        if kind.is_of_rows() {
+        if let Some((_, name, _)) = self.plan() {
+            name.to_string()
+        } else if kind.is_of_rows() {
             format!("{} {}", kind.name(), self.run.blueprint().traffic.keys.name(key))
         } else {
             text!("trace.transaction").to_string()
         }
+    }
+
+    /// Returns the name and the plan of a request that consists of statements.
+    fn plan(&self) -> Option<(&Catalog, &str, &Plan)> {
+        let (catalog, index) = (self.run.catalog()?, usize::from(self.trace.request.plan?));
+        let (_, name, plan) = catalog.named_plans().find(|(own, ..)| *own == index)?;
+        Some((catalog, name, plan))
     }
 
     pub fn error(&self) -> Option<&'static str> {
@@ -175,7 +188,12 @@ impl Traced<'_> {
             }
             _ => self.read.as_ref().map(|read| self.relative_to(read)).unwrap_or_default(),
         };
-        ended + &harm
+        let planned = self.plan().map(|(catalog, name, plan)| {
+            let sentences =
+                plan.statements.iter().flat_map(|own| explain(&catalog.data, own, Cost::default()).sentences);
+            text!("trace.plan", name, plan = Vec::from_iter(sentences).join(" "))
+        });
+        ended + &harm + &planned.unwrap_or_default()
     }
 
     /// Says how long before a read the write was confirmed, and whether it came too late to a node that the read asked.

@@ -24,7 +24,11 @@ pub fn warnings(session: &Session) -> Vec<String> {
     let nodes = directories().flat_map(|directory| directory.seats.iter().zip(&directory.names));
     let servers: BTreeSet<&String> =
         nodes.filter(|(slot, _)| !matches!(slot.post, NodeRole::Client(_))).map(|(_, name)| name).collect();
-    let mut warnings = Vec::new();
+    let requests = session.scenario().workload.requests.values();
+    let labels = requests.filter_map(|request| {
+        faultline_scenario::requests::idle_label(request.steps.iter().map(String::as_str))
+    });
+    let mut warnings = Vec::from_iter(labels.map(|problem| text!("said.warning", problem)));
     let steps = session.scenario().script.iter().flat_map(|script| &script.steps);
     let scripted = steps
         .filter_map(|step| if let Action::Do { fault, .. } = &step.action { Some(&**fault) } else { None });

@@ -5,7 +5,7 @@ use super::config_service::member::Agreement;
 use super::shard_map::{KeyRange, ShardEntry, ShardMap};
 use super::tables::{Outline, Tables};
 use faultline_engine::{NodeId, SimDuration, SimTime, Ticket, Transport};
-use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Number, Request, Response};
+use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Number, Request, Response, SelectedRow};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
 
@@ -33,6 +33,14 @@ pub struct Row {
 }
 
 impl Row {
+    pub(crate) fn of_selected(SelectedRow { key, value, number, bytes }: SelectedRow) -> Row {
+        Row { key, count: 0, bytes, value, number }
+    }
+
+    pub(crate) fn selected(&self) -> SelectedRow {
+        SelectedRow { key: self.key, value: self.value, number: self.number, bytes: self.bytes }
+    }
+
     pub fn of(key: KeyId, cell: &Cell) -> Row {
         Row {
             key,

@@ -30,6 +30,8 @@ pub struct Request {
     pub invoked: SimTime,
     pub completed: SimTime,
     pub outcome: Outcome,
+    /// The index of the request's plan, if it consists of statements.
+    pub plan: Option<u8>,
 }
 
 impl Request {
@@ -174,7 +176,17 @@ impl Recorder {
                 (done.id, done.kind, done.key, done.invoked, done.outcome);
             let is_listed = done.probe.is_none() || !self.ids.is_empty();
             let list = if is_listed { &mut self.requests } else { &mut self.probes };
-            list.push(Request { id, kind, is_write, key, client, invoked, completed: now, outcome });
+            list.push(Request {
+                id,
+                kind,
+                is_write,
+                key,
+                client,
+                invoked,
+                completed: now,
+                outcome,
+                plan: faultline_workload::statements::plan_of(done),
+            });
         }
     }
 

@@ -6,6 +6,8 @@
 use super::operation::KeyId;
 use super::sums::{SumTable, subject_of};
 use faultline_engine::random::mix;
+use faultline_tables::catalog::Catalog;
+use std::sync::Arc;
 
 /// Maps each key to its kind of data.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -17,6 +19,8 @@ pub struct Kinds {
     /// The tables of aggregated counts. Each of their rows has the same kind of data as the key that it
     /// counts.
     sums: Vec<SumTable>,
+    /// The design's tables, and the kind of data of each. It decides which wires carry the table's rows.
+    tables: Option<(Arc<Catalog>, Vec<usize>)>,
 }
 
 /// Hash salt that makes a key's kind independent of its name's first letter, which also comes from a hash of
@@ -51,6 +55,24 @@ impl Kinds {
         Kinds { sums: sums.to_vec(), ..self }
     }
 
+    /// Adds a design's tables, with the kind of data of each.
+    #[doc(hidden)]
+    pub fn with_tables(self, catalog: &Arc<Catalog>, kinds: Vec<usize>) -> Kinds {
+        Kinds { tables: Some((Arc::clone(catalog), kinds)), ..self }
+    }
+
+    /// Takes the tables of another mapping.
+    #[doc(hidden)]
+    pub fn with_tables_of(self, other: &Kinds) -> Kinds {
+        Kinds { tables: other.tables.clone(), ..self }
+    }
+
+    #[doc(hidden)]
+    #[inline]
+    pub fn catalog(&self) -> Option<&Catalog> {
+        self.tables.as_ref().map(|(catalog, _)| &**catalog)
+    }
+
     /// Returns the key whose events this row of aggregated counts is about, or `None` for an ordinary row.
     #[inline]
     pub fn subject_of(&self, key: KeyId) -> Option<KeyId> {
@@ -72,6 +94,11 @@ impl Kinds {
         let (key, (first, kinds)) = (self.subject_of(key).unwrap_or(key), &self.scripted);
         if let Some(kind) = key.checked_sub(*first).and_then(|index| kinds.get(index as usize)) {
             return *kind;
+        }
+        if let Some((catalog, kinds)) = &self.tables
+            && let Some((segment, _)) = catalog.row_of(key)
+        {
+            return kinds[segment.table].min(self.ends.len());
         }
         let hash = (mix(u64::from(key) ^ SALT) >> 32) as u32;
         self.ends.partition_point(|end| *end <= hash)

@@ -11,10 +11,12 @@ use super::operation::{KeyId, OperationId, OperationKind, Request};
 use super::program::Draw;
 use super::recorded::Recording;
 use super::shape::Shape;
+use super::statements::{Expansion, expand};
 use super::steps::{RequestKinds, Steps};
 use super::zipf::Zipf;
 use faultline_engine::random::mix;
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
+use faultline_tables::execution::Seed;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -131,6 +133,8 @@ pub struct Generator {
     cursor: usize,
     /// Number of multi-step requests generated so far.
     requests: u64,
+    /// The run's seed. The parameters of statements follow from it, and take nothing from the streams.
+    seed: u64,
 }
 
 const NANOS_PER_S: f64 = 1e9;
@@ -149,6 +153,7 @@ impl Generator {
             thinning: Stream::named(seed, Purpose::Arrival, &format!("{name} shape")),
             cursor: client as usize,
             requests: 0,
+            seed,
         }
     }
 
@@ -195,14 +200,26 @@ impl Generator {
     /// Generates the next multi-step request, with consecutive ids from `id`. Returns `None` if the workload
     /// defines no kinds of requests.
     pub fn next_steps(&mut self, id: OperationId, hot_share: f64) -> Option<Steps> {
+        self.next_named(id, hot_share).map(|(_, expansion)| expansion.steps)
+    }
+
+    /// Like [`next_steps`](Self::next_steps), with the request's index among the named ones.
+    pub(crate) fn next_named(&mut self, id: OperationId, hot_share: f64) -> Option<(u8, Expansion)> {
         let traffic = Rc::clone(&self.traffic);
         let Source::Generated(generated) = &traffic.source else { return None };
         let requests = generated.requests.as_ref()?;
-        let (key, bytes) = self.next_row(generated, hot_share);
+        let (key, bytes, is_hot) = self.next_row(generated, hot_share);
         let is_contended = generated.contention > 0.0 && self.heat.chance(generated.contention);
         let (drawn, own) = (self.kinds.unit(), (if is_contended { 0 } else { key }, bytes));
         let serial = self.requests * u64::from(traffic.clients) + u64::from(self.client);
         self.requests += 1;
+        let number = requests.number(drawn);
+        if let Some(catalog) =
+            traffic.keys.catalog().filter(|catalog| catalog.plans[usize::from(number)].is_some())
+        {
+            let seed = Seed::new(mix(mix(self.seed) ^ serial), is_hot || is_contended);
+            return Some((number, expand(catalog, number.into(), seed, id)));
+        }
         let key = &mut |stream: &mut Stream| generated.popularity.sample(stream) - 1;
         let program =
             requests.program(drawn, id, Draw { key, stream: &mut self.keys, own, is_contended, serial });
@@ -211,18 +228,18 @@ impl Generator {
         if !traffic.sizes.is_empty() {
             steps.0 = steps.0.iter().map(|step| traffic.sized(*step)).collect();
         }
-        Some(steps)
+        Some((number, Expansion::of(steps)))
     }
 
-    /// Samples a key and a write payload size in bytes.
-    fn next_row(&mut self, generated: &Generated, hot_share: f64) -> (KeyId, u32) {
+    /// Samples a key and a write payload size in bytes. Also returns whether a hot-key fault chose the key.
+    fn next_row(&mut self, generated: &Generated, hot_share: f64) -> (KeyId, u32, bool) {
         let rank = generated.popularity.sample(&mut self.keys);
         let [low, high] = generated.payload_bytes;
         let size = low + self.sizes.below(high - low + 1);
         // Only the hot-key stream is consumed here, and only during a hot-key fault, so other draws do not
         // shift.
         let hot = hot_share > 0.0 && self.heat.chance(hot_share);
-        (if hot { 0 } else { rank - 1 }, size)
+        (if hot { 0 } else { rank - 1 }, size, hot)
     }
 
     /// Returns the operation that is due now. A fraction `hot_share` of generated operations goes to the most
@@ -232,7 +249,7 @@ impl Generator {
         match &traffic.source {
             Source::Generated(generated) => {
                 let read = self.kinds.chance(generated.reads);
-                let (key, size) = self.next_row(generated, hot_share);
+                let (key, size, _) = self.next_row(generated, hot_share);
                 if !read {
                     let deletes = generated.deletes > 0.0 && self.kinds.chance(generated.deletes);
                     let takes = generated.decrements > 0.0 && self.kinds.chance(generated.decrements);
@@ -261,6 +278,10 @@ impl Generator {
 
     pub fn keys(&self) -> &KeySpace {
         &self.traffic.keys
+    }
+
+    pub(crate) fn clients(&self) -> usize {
+        self.traffic.clients as usize
     }
 
     pub fn client(&self) -> u32 {

@@ -4,8 +4,10 @@ use super::operation::KeyId;
 use super::sums::{SumTable, subject_of};
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
+use faultline_tables::catalog::Catalog;
 use std::iter::repeat_n;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// All keys of a run, shared by everything in it.
 ///
@@ -17,7 +19,9 @@ pub struct KeySpace {
     names: Names,
     /// The names of the script-only keys, which follow the traffic's keys.
     scripted: Rc<[String]>,
-    /// The tables of aggregated sums, whose keys follow the scripted keys.
+    /// The design's tables, whose keys follow the scripted keys.
+    catalog: Option<Arc<Catalog>>,
+    /// The tables of aggregated sums, whose keys follow all others.
     sums: Rc<[SumTable]>,
     /// Each key's shard key value, which replaces its name for placement. Empty if no key has a shard key.
     shard_values: Rc<[Option<u32>]>,
@@ -93,6 +97,35 @@ impl KeySpace {
         KeySpace { sums: sums.into(), prefixes, tokens, order, ranks, ..self.clone() }
     }
 
+    /// Returns this key space extended by the rows of a design's tables.
+    #[doc(hidden)]
+    pub fn with_catalog(&self, catalog: &Arc<Catalog>) -> KeySpace {
+        let (mut prefixes, mut tokens) = (self.prefixes.to_vec(), self.tokens.to_vec());
+        for placement in catalog.placements() {
+            prefixes.push(placement.prefix);
+            tokens.push(placement.token);
+        }
+        let (order, ranks) = ranked(&prefixes);
+        let (prefixes, tokens, order, ranks) = (prefixes.into(), tokens.into(), order.into(), ranks.into());
+        KeySpace { catalog: Some(Arc::clone(catalog)), prefixes, tokens, order, ranks, ..self.clone() }
+    }
+
+    #[doc(hidden)]
+    #[inline]
+    pub fn catalog(&self) -> Option<&Catalog> {
+        self.catalog.as_deref()
+    }
+
+    #[doc(hidden)]
+    pub fn shared_catalog(&self) -> Option<Arc<Catalog>> {
+        self.catalog.clone()
+    }
+
+    #[inline]
+    fn is_of_table(&self, key: KeyId) -> bool {
+        self.catalog().is_some_and(|catalog| catalog.keys().contains(&key))
+    }
+
     /// Returns the tables of aggregated counts in this key space.
     pub fn sums(&self) -> &[SumTable] {
         &self.sums
@@ -130,6 +163,7 @@ impl KeySpace {
         KeySpace {
             names,
             scripted: scripted.into(),
+            catalog: None,
             sums: Rc::default(),
             shard_values,
             prefixes: prefixes.into(),
@@ -147,7 +181,9 @@ impl KeySpace {
         }
         let first = |rank: &u32| self.order[(rank / rows * rows) as usize];
         let rank = |key: KeyId| self.rank(subject_of(&self.sums, key).unwrap_or(key));
-        let tokens = (0..self.len() as KeyId).map(|key| self.token(first(&rank(key)))).collect();
+        let tokens = (0..self.len() as KeyId)
+            .map(|key| self.token(if self.is_of_table(key) { key } else { first(&rank(key)) }))
+            .collect();
         KeySpace { tokens, ..self.clone() }
     }
 
@@ -159,15 +195,18 @@ impl KeySpace {
         self.prefixes.is_empty()
     }
 
-    /// Returns the number of keys that generated traffic samples from, which excludes script-only keys and
-    /// aggregated counts.
+    /// Returns the number of keys that generated traffic samples from, which excludes script-only keys, the
+    /// rows of tables, and aggregated counts.
     pub fn drawn(&self) -> usize {
-        self.subjects() - self.scripted.len()
+        self.subjects() - self.scripted.len() - self.catalog().map_or(0, |catalog| catalog.keys().len())
     }
 
     pub fn name(&self, key: KeyId) -> String {
         if let Some(subject) = subject_of(&self.sums, key) {
             return format!("{}/sums", self.name(subject));
+        }
+        if let Some(name) = self.catalog().and_then(|catalog| catalog.name(key)) {
+            return name;
         }
         match (key as usize).checked_sub(self.drawn()) {
             Some(index) => self.scripted[index].clone(),
@@ -178,7 +217,11 @@ impl KeySpace {
     /// Returns the name that determines a key's placement: that of its shard key value if it has one,
     /// otherwise its own.
     pub fn placing_name(&self, key: KeyId) -> String {
-        placing_name(&self.names, &self.shard_values, key)
+        if self.is_of_table(key) {
+            self.name(key)
+        } else {
+            placing_name(&self.names, &self.shard_values, key)
+        }
     }
 
     /// Looks up a key by name.
@@ -209,7 +252,7 @@ impl KeySpace {
     /// Returns a hash of the row's own key, ignoring any shard key, for placement in caches.
     #[inline]
     pub fn row_point(&self, key: KeyId) -> u32 {
-        if self.shard_values.is_empty() {
+        if self.shard_values.is_empty() && !self.is_of_table(key) {
             return self.hash_point(key);
         }
         (mix(subject_of(&self.sums, key).unwrap_or(key).into()) >> 32) as u32

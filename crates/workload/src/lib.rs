@@ -23,6 +23,8 @@ pub mod route;
 #[doc(hidden)]
 pub mod sampling;
 pub mod shape;
+#[doc(hidden)]
+pub mod statements;
 pub mod steps;
 pub mod sums;
 pub mod tally;

@@ -274,6 +274,7 @@ pub struct Request {
     /// - Fenced write: the fencing token.
     /// - Event for workers to aggregate: the event time, in nanoseconds.
     /// - `Prepare`: the deciding shard and its epoch.
+    /// - Write of a table's row: the number of local indexes that change (`statements/calls.rs`).
     pub after: u64,
     /// The write's unique id (the client's operation id), or the packed count that a counting service writes
     /// or adds.
@@ -362,6 +363,9 @@ impl Request {
     /// row stores its highest token in place of its write count.
     #[inline]
     pub fn rejection_at(&self, row: &Cell) -> Option<Cause> {
+        if row.content.version == 0 && crate::statements::is_of_table_row(self) {
+            return None;
+        }
         let is_fenced_off = self.precondition == Precondition::Fenced && self.after < row.count.into();
         is_fenced_off.then_some(Cause::StaleToken).or_else(|| self.rejection(row.content.number))
     }

@@ -81,6 +81,8 @@ pub struct RequestKinds {
     /// The program of each request kind; `None` for a kind that is a plain list of steps.
     programs: Vec<Option<Rc<Program>>>,
     rows: Rc<RowsByKind>,
+    /// Each kind's index among all named requests of the workload. Empty if this mix has them all.
+    numbers: Vec<u8>,
 }
 
 impl RequestKinds {
@@ -96,6 +98,7 @@ impl RequestKinds {
             kinds: kinds.into_iter().map(end).collect(),
             programs: Vec::new(),
             rows: Rc::default(),
+            numbers: Vec::new(),
         }
     }
 
@@ -107,6 +110,18 @@ impl RequestKinds {
             rows: Rc::new(rows),
             ..self
         }
+    }
+
+    /// Sets each kind's index among all named requests, for a mix that has only some of them.
+    #[doc(hidden)]
+    pub fn numbered(self, numbers: Vec<u8>) -> RequestKinds {
+        RequestKinds { numbers, ..self }
+    }
+
+    /// Returns the index, among all named requests, of the kind that the uniform number `drawn` selects.
+    pub(crate) fn number(&self, drawn: f64) -> u8 {
+        let place = self.place(drawn);
+        self.numbers.get(place).copied().unwrap_or(place as u8)
     }
 
     fn place(&self, drawn: f64) -> usize {

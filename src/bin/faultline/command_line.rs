@@ -45,6 +45,7 @@ mod own_content;
 mod pack;
 mod paths;
 mod plan;
+mod query;
 mod questions;
 mod right_size;
 mod run;
@@ -172,6 +173,8 @@ enum Command {
     Shrink(ShrinkOptions),
     /// Says what each request does: its path, when it is confirmed, and what follows later.
     Paths(paths::PathsOptions),
+    /// Explains one SQL or CQL statement: which shards it asks, which indexes it uses, and how many rows it examines.
+    Query(query::QueryOptions),
     /// Follows single requests, and shows where their time went.
     Trace(trace::TraceOptions),
     /// Says what became of the writes that both sides of a cut had accepted.
@@ -567,6 +570,7 @@ pub fn main() -> ExitCode {
         Command::RightSize(options) => right_size::right_size(&options),
         Command::Check(options) => check::check(&options),
         Command::Explain(options) => explain::explain(&options),
+        Command::Query(options) => query::query(&options),
         Command::Paths(options) => paths::paths(&options),
         Command::Trace(options) => trace::trace(&options),
         Command::Ledger(options) => ledger::ledger(&options),

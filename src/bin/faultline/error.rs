@@ -28,6 +28,8 @@ pub enum CommandError {
     Incident { name: String, problem: String },
     #[error("{}: {mistake}", path.display())]
     Lesson { path: PathBuf, mistake: Box<Mistake> },
+    #[error("{name}: {error}")]
+    Query { name: String, error: faultline_query::QueryError },
     #[error("cannot read {}: {error}", path.display())]
     Unreadable { path: PathBuf, error: io::Error },
     #[error("{}: {error}", path.display())]

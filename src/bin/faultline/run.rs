@@ -98,7 +98,9 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, CommandError> {
         print(&format!("{}\n", report.detailed(&session).to_json()))?;
     } else {
         let has_tables = options.all || !std::io::stdout().is_terminal();
-        output::print_beside(options.history.as_deref(), &brief::explained(&session, &report, has_tables))?;
+        let text =
+            brief::explained(&session, &report, has_tables) + &faultline::report::requests::text(&session);
+        output::print_beside(options.history.as_deref(), &text)?;
     }
     // The process ends now. Freeing the batches of a long log one by one would take a tenth of the time of its run.
     std::mem::forget(session);

@@ -9,5 +9,6 @@ mod replication;
 mod requests;
 mod routes;
 mod sheet;
+mod tables;
 mod typed_numbers;
 mod user_groups;

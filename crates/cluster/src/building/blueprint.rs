@@ -3,6 +3,7 @@
 use super::aggregation::{Aggregation, with_sums};
 use super::directory::Directory;
 use super::records::Records;
+use super::tables::{with_storage, with_tables};
 use super::world::{Built, build, data_of, database_keys};
 use crate::role::Role;
 use faultline_engine::{NodeId, World};
@@ -62,15 +63,20 @@ impl Blueprint {
         seed: u64,
     ) -> (Blueprint, World<Role>) {
         let design = Design::of(section);
-        let traffic = &with_sums(scenario, &design, traffic);
+        let traffic = &with_sums(scenario, &design, &with_tables(scenario, &design, traffic));
         #[allow(deprecated)]
         let Built { seats: slots, world, ring, neighbours, maps, service, mut aggregations } =
             build(scenario, &design, traffic, seed);
         aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
         let directory = Directory::new(scenario, &design, slots);
         let mut tariff = tariff(&design, &directory.seats, prices);
-        if let Some(scale) = &scenario.scale {
-            tariff = tariff.scaled(scale.copies, StoredCost::of(&scale.stored, &design, prices));
+        if scenario.scale.is_some() || traffic.keys.catalog().is_some() {
+            let (copies, stored) =
+                scenario.scale.as_ref().map_or((1.0, &[][..]), |scale| (scale.copies, &scale.stored));
+            tariff = tariff.scaled(
+                copies,
+                with_storage(StoredCost::of(stored, &design, prices), &design, traffic, prices),
+            );
         }
         let data = data_of(&design, traffic);
         #[allow(deprecated)]

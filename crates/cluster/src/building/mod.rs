@@ -20,5 +20,6 @@ mod ring_settings;
 mod routes;
 mod service_settings;
 mod sql_settings;
+pub(crate) mod tables;
 pub mod view;
 pub mod world;

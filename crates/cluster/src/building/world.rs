@@ -179,7 +179,9 @@ fn traffic_of(plan: &Plan, users: usize, client: u32) -> Rc<Traffic> {
         own.requests.retain(|_, request| writes(request) == only_writes);
     }
     if own.requests.len() < workload.requests.len() {
-        generated.requests = requests::kinds(&own);
+        let kept = (0..).zip(workload.requests.keys()).filter(|(_, name)| own.requests.contains_key(*name));
+        generated.requests =
+            requests::kinds(&own).map(|kinds| kinds.numbered(kept.map(|(number, _)| number).collect()));
     }
     Rc::new(Traffic { source: Source::Generated(generated), ..Traffic::clone(plan.traffic) })
 }
@@ -265,7 +267,7 @@ pub(super) enum Setup {
 /// Builds the mapping from each row to its kind of data.
 pub(crate) fn data_of(design: &Design, traffic: &Traffic) -> Kinds {
     if design.has_own_kinds() {
-        Kinds::new(design.own_shares()).with_sums(traffic.keys.sums())
+        Kinds::new(design.own_shares()).with_sums(traffic.keys.sums()).with_tables_of(&traffic.data)
     } else {
         traffic.data.clone()
     }

@@ -209,7 +209,9 @@ impl Diagnosis<'_> {
             WrongData::ViewsTwice if let Some((_, fault)) = self.last_destructive(&all, at) => {
                 (worker, Some(fault))
             }
-            WrongData::TotalChanged | WrongData::RepeatedRequests => (store, self.last_fault(&all, at)),
+            WrongData::TotalChanged | WrongData::RepeatedRequests | WrongData::OutdatedCopies => {
+                (store, self.last_fault(&all, at))
+            }
             WrongData::CopyDiffers => (store, self.last_fault(&pipelines, at)),
             // Lost view events are detected only once they are overdue, which can be several faults later.
             WrongData::ViewsLost if let Some((node, fault)) = self.last_destructive(&pipelines, at) => {

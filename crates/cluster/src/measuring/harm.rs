@@ -97,6 +97,8 @@ pub enum WrongData {
     Conflicts,
     ViewsLost,
     ViewsTwice,
+    /// Entries of global indexes, or copies within a store's tables, that differ from their source rows.
+    OutdatedCopies,
 }
 
 #[derive(Clone)]
@@ -216,6 +218,18 @@ impl Harm {
             Notable::Views(ViewFinding::CountedTwice(views @ 1..)) => (WrongData::ViewsTwice, *views),
             _ => return,
         };
+        self.count_wrong(at, part, (kind, total));
+    }
+
+    /// Notes the number of outdated copies, if it is the highest so far.
+    pub(crate) fn notice_outdated_copies(&mut self, at: SimTime, count: u64) {
+        let measure = Measure::Wrong(WrongData::OutdatedCopies, None);
+        if count > self.wrong_totals.iter().find(|(own, _)| *own == measure).map_or(0, |(_, sum)| *sum) {
+            self.count_wrong(at, None, (WrongData::OutdatedCopies, count));
+        }
+    }
+
+    fn count_wrong(&mut self, at: SimTime, part: Option<usize>, (kind, total): (WrongData, u64)) {
         let measure = Measure::Wrong(kind, part);
         let before =
             self.wrong_totals.extract_if(.., |(own, _)| *own == measure).last().map_or(0, |(_, sum)| sum);

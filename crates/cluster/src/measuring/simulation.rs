@@ -58,7 +58,7 @@ impl Simulation {
     ) -> Simulation {
         if plan.as_ref().is_some_and(Plan::has_destinations) {
             world.collect_reports();
-        } else if blueprint.counting().is_some() {
+        } else if blueprint.counting().is_some() || blueprint.traffic.has_requests() {
             world.collect_cheap_reports();
         }
         world.record_hops(true);

@@ -17,6 +17,7 @@ use faultline_engine::custody::Report;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_front::message::FrontEvent;
 use faultline_ledger::loss::{Loss, LossCause};
+use faultline_measure::named_requests::NamedRequests;
 use faultline_measure::recorder::{Finding, Recorder};
 use faultline_measure::restores::Restore;
 use faultline_ring::event::RingEvent;
@@ -211,6 +212,8 @@ pub(crate) struct Watcher {
     /// Request statistics for each *Users* part. These parts come first in a design. Empty if there is only
     /// one.
     pub users: Vec<UserTally>,
+    /// The figures of each named request. `None` if the workload names none.
+    pub requests: Option<Box<NamedRequests>>,
     pub blueprint: Rc<Blueprint>,
     pub recorder: Recorder,
     /// The counts of each part, by its index.
@@ -253,6 +256,7 @@ impl Watcher {
         let users = blueprint.design.parts_of(Kind::Users).count();
         Watcher {
             users: if users > 1 { vec![UserTally::new(); users] } else { Vec::new() },
+            requests: blueprint.traffic.has_requests().then(Box::default),
             answers: ClientAnswers::default(),
             harm: Harm::new(bucket),
             failed_at: vec![None; blueprint.design.parts.len()],
@@ -320,6 +324,8 @@ impl Watcher {
                     .filter(|ledger| ledger.part == part)
                     .for_each(|ledger| ledger.admitted(client, now));
             }
+            // The transactions of statements are not checked for isolation.
+            Output::Front(FrontEvent::Transaction(_)) => {}
             Output::Front(event) => {
                 self.harm.hear(now, &output);
                 self.report_of(self.part_of(node), now, Notable::Front(event));

@@ -127,6 +127,9 @@ impl Watcher {
                 }
             }
         }
+        if let Some(requests) = &mut self.requests {
+            self.reports.iter().for_each(|(_, report)| requests.observe(report, world.now()));
+        }
         if let Some(views) = &mut self.views {
             views.observe(&self.reports, ClusterView { world, blueprint: &self.blueprint });
         }

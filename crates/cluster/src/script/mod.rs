@@ -14,6 +14,7 @@ mod moment;
 mod observer;
 mod payload;
 mod runner;
+mod statements;
 mod steps;
 mod sums;
 
@@ -23,6 +24,8 @@ pub use faultline_describe::status::Lock;
 pub(crate) use final_rows::final_value;
 pub use moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 pub use runner::{Runner, StepResult};
+#[doc(hidden)]
+pub use statements::StatementResult;
 
 #[doc(hidden)]
 pub use self::ProcessState as Standing;

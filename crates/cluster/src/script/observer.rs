@@ -11,7 +11,8 @@ use super::consensus::{self, Election, RaftSummary, Turn};
 use super::gate::{Gate, Read};
 use super::holdings::{self, Holding, SortedHoldings, StorageState};
 use super::moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
-use super::payload::PayloadReader;
+use super::payload::{PayloadReader, is_of_table};
+use super::statements::OpenStatement;
 use crate::building::view::ClusterView;
 use crate::measuring::simulation::Simulation;
 use crate::message::{Control, Message, Output};
@@ -55,6 +56,7 @@ pub(super) struct Observer {
     /// Whether a transaction has just ended. Its individual writes are output next, and are not shown as
     /// answers to the client.
     is_concluding: bool,
+    statements: Vec<OpenStatement>,
 }
 
 impl Observer {
@@ -73,6 +75,7 @@ impl Observer {
             returned: Vec::new(),
             lost: 0,
             is_concluding: false,
+            statements: Vec::new(),
         }
     }
 
@@ -86,6 +89,17 @@ impl Observer {
             self.advance_bookmarks(simulation, node);
             let holdings = self.holdings_of(simulation, node);
             self.nodes.push(Rc::new(NodeState { holdings, ..self.state_without_holdings(simulation, node) }));
+        }
+    }
+
+    /// Begins to follow a statement, and to watch rows that it writes.
+    pub fn follow(&mut self, simulation: &Simulation, statement: OpenStatement, written: &[KeyId]) {
+        self.statements.push(statement);
+        written.iter().for_each(|key| self.reader.watch(*key, true));
+        for node in simulation.world().node_ids().filter(|_| !written.is_empty()) {
+            self.bookmarks[node.index()].clear();
+            let holdings = self.holdings_of(simulation, node);
+            Rc::make_mut(&mut self.nodes[node.index()]).holdings = holdings;
         }
     }
 
@@ -198,6 +212,9 @@ impl Observer {
     }
 
     fn see_send(&mut self, simulation: &mut Simulation, (from, to): (NodeId, NodeId), message: &Message) {
+        if let Some(key) = self.statements.iter().find_map(|statement| statement.key_in(message)) {
+            self.reader.watch(key, false);
+        }
         let payload = self.reader.read_sent(simulation.view(), (from, to), message);
         if from == to {
             return;
@@ -255,6 +272,16 @@ impl Observer {
     }
 
     fn on_output(&mut self, node: NodeId, output: Output, is_stale: bool) {
+        let mut statements = self.statements.iter_mut().enumerate();
+        if let Some((place, answer)) =
+            statements.find_map(|(place, own)| Some((place, own.take(node, &output, is_stale)?)))
+        {
+            if let Some(answer) = answer {
+                self.statements.remove(place);
+                self.happenings.push(ScriptEvent::Answered { client: node, answer });
+            }
+            return;
+        }
         let focus = &self.reader.focus;
         let happening = match output {
             Output::Client(ClientEvent::Returned { key, number, .. }) => {
@@ -321,6 +348,10 @@ impl Observer {
             .keys
             .iter()
             .flat_map(|key| holdings::of_node(simulation.view(), node, *key))
+            // A table's row exists before anything is written to it.
+            .filter(|holding| {
+                holding.keeping != StorageState::Absent || !is_of_table(simulation.view(), holding.key)
+            })
             .collect()
     }
 

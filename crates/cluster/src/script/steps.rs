@@ -3,13 +3,16 @@
 use super::gate::Filter;
 use super::moment::{Passage, ScriptEvent, UnderWay};
 use super::runner::{Open, Runner};
+use super::statements::{OpenStatement, StatementResult};
 use crate::measuring::simulation::Simulation;
 use crate::message::Control;
 use faultline_engine::SimDuration;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::script::{Action, Label, Lifted, Messages, Request, Step, Verb};
+use faultline_tables::catalog::Catalog;
 use faultline_workload::client::ScriptedRequest;
+use faultline_workload::operation::{Cause, Outcome};
 use std::rc::Rc;
 
 impl Runner {
@@ -63,14 +66,36 @@ impl Runner {
             self.cast.client(&asked.client).filter(|client| simulation.view().could_answer(*client))?;
         let process = simulation.view().node(client).client()?;
         let id = process.next_id;
-        self.results[step].is_statement = process.is_in_transaction && asked.key.is_some();
-        let request = ScriptedRequest {
-            asks: self.asks.get(&client).copied(),
-            ..self.cast.request((asked, self.key_of(step, asked)?), id, simulation.blueprint())?
+        let request = match simulation.blueprint().traffic.keys.catalog().zip(asked.statement()) {
+            Some((catalog, _)) => {
+                let (open, request, written) =
+                    OpenStatement::new(catalog, self.plan_of(catalog, step)?, (client, id));
+                self.observer.follow(simulation, open, &written);
+                request
+            }
+            None => {
+                self.results[step].is_statement = process.is_in_transaction && asked.key.is_some();
+                self.cast.request((asked, self.key_of(step, asked)?), id, simulation.blueprint())?
+            }
         };
+        let request = ScriptedRequest { asks: self.asks.get(&client).copied(), ..request };
         self.open.push(Open { step, client, id, is_blocked: false, is_locked: false, was_blocked: false });
         self.observer.send_control(simulation, client, Control::Scripted(request));
         Some(())
+    }
+
+    /// Returns the index of the plan of an `sql` step.
+    fn plan_of(&self, catalog: &Catalog, step: usize) -> Option<usize> {
+        Some(catalog.requests.len() + self.script.statements().position(|(own, _)| own == step)?)
+    }
+
+    /// Returns what an `sql` step has returned or written, if it succeeded.
+    #[doc(hidden)]
+    pub fn statement_result(&self, step: usize) -> Option<StatementResult> {
+        let (catalog, answer) = (self.cast.catalog.as_deref()?, self.results[step].answer.as_ref()?);
+        let has_succeeded = matches!(answer.done.outcome, Outcome::Ok | Outcome::Failed(Cause::NoSuchRow));
+        let plan = self.plan_of(catalog, step).filter(|_| has_succeeded)?;
+        Some(StatementResult::of(catalog, plan, answer))
     }
 
     /// Returns the key label of a request. Begin, commit and abort use the key of the client's nearest

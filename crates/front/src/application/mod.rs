@@ -21,6 +21,9 @@
 //! commits by itself, and a failure makes the service take the earlier ones back (compensation). The log of its sagas is on
 //! the service's own disk.
 //!
+//! For a request of SQL statements, the service joins tables that are on different shards, with one query for each row. It
+//! also writes global indexes and copied columns, after the row itself.
+//!
 //! A service can consult other services before it begins, and tell a queue, a log, a search index or a provider of each write
 //! afterwards. It makes these calls in turn or at once. If it dies between the store and these calls, the others never hear of the
 //! write. It can also publish an event for each read, such as a click. A service without a store for a row answers by itself, and nobody checks that answer.
@@ -50,6 +53,7 @@ mod publishing;
 mod routing;
 mod saga;
 mod sides;
+mod statements;
 mod timers;
 
 pub(super) use publishing::logged;
@@ -239,7 +243,7 @@ impl Application {
             called: settings.callees.iter().enumerate().map(called).collect(),
             calls: PendingTable::new(
                 settings.timeout,
-                settings.in_flight_max * (1 + STEPS_MAX * settings.sides.len()),
+                settings.in_flight_max * (statements::WRITES_AT_ONCE + STEPS_MAX * settings.sides.len()),
             ),
             look_ups: PendingTable::new(settings.cache_timeout, settings.in_flight_max),
             budget: RetryBudget::default(),

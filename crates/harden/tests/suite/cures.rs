@@ -228,6 +228,7 @@ fn deselecting_a_fix_drops_the_fixes_for_the_part_that_it_creates() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_dual_write_of_one_kind_of_data_gets_an_outbox() {
     let mut file = design("people>app");
     file["workload"] = json!({"rate_per_s": 40, "keys": 200, "data": {"posts": {}, "feeds": {}},
@@ -286,5 +287,18 @@ fn a_counterexample_that_does_not_recur_adds_no_fix() {
 fn a_store_in_memory_that_must_answer_and_lose_nothing_gets_no_asynchronous_replica() {
     let hardening = hardened(request(&design("people>app app>cache"), &[NO_LOSS, ANSWERED], "one-crash"), 2);
     assert!(fixes(&hardening, 0).contains(&(Fix::DatabaseInstead, "cache".to_string())));
+    assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept));
+}
+
+#[test]
+fn a_query_that_scans_gets_its_index() {
+    let tables = "CREATE TABLE t ( -- 2M rows\n id INT PRIMARY KEY,\n sku INT -- 2M values\n)";
+    let file = json!({
+        "version": 1, "name": "scan", "title": "Scan", "duration_ms": 2_000,
+        "workload": {"rate_per_s": 20, "keys": 10, "requests": {"find": {"steps": ["SELECT id FROM t WHERE sku = ?"]}}},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "db": {"database": {"tables": tables}}}, "wires": [["people", "db"]]}}],
+    });
+    let hardening = hardened(request(&file, &["p99-below:5s", "answered:5%"], "one-kill"), 2);
+    assert_eq!(fixes(&hardening, 0)[0], (Fix::Indexes, "db".to_string()));
     assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept));
 }

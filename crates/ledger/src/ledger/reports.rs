@@ -155,6 +155,7 @@ impl WriteLedger {
                 let keys: Vec<KeyId> = key.map_or_else(|| self.written_rows(), |key| vec![key]);
                 keys.into_iter().for_each(|key| self.purged(key, incident(LossCause::Resurrected), seen));
             }
+            Report::Finished { .. } | Report::Owes { .. } | Report::ReadCopy { .. } => {}
             _ => unreachable!("the ledger does not know {report:?}"),
         }
     }

@@ -19,6 +19,11 @@ impl App {
                 self.player.keep_explanations(explanations);
                 false
             }
+            Response::NamedRequests(design) => {
+                let others = self.requests.iter().filter(|other| other.cluster != design.cluster).cloned();
+                self.requests = Rc::new(others.chain([design.clone()]).collect());
+                true
+            }
             Response::Trace(trace) => {
                 self.trace = Some(Rc::new(trace));
                 true

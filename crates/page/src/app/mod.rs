@@ -376,6 +376,8 @@ pub struct App {
     /// The worker's latest encoded [`Answer`](faultline_session::question::Answer), which a lazily loaded
     /// dialog decodes.
     worker_answer: Option<Rc<Vec<u8>>>,
+    /// The latest figures of each design's named requests.
+    requests: Rc<Vec<faultline_session::request_figures::DesignRequests>>,
     /// The worker's latest trace.
     trace: Option<Rc<TraceAnswer>>,
     /// Buffers keystrokes typed while the search dialog is still loading.
@@ -450,6 +452,7 @@ impl Component for App {
             popup: None,
             worker_answer: None,
             trace: None,
+            requests: Rc::default(),
             sought: None,
             panel: None,
             traffic: None,

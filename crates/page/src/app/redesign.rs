@@ -26,6 +26,7 @@ impl App {
             self.before_change = (Rc::new(answers), run.moment.time_ns + COMPARED_NS);
         }
         run.lay_out(layout);
+        self.requests = Rc::default();
         self.send_to_worker(ToWorker::Redraw { scenario });
         true
     }

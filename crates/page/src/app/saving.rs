@@ -14,6 +14,8 @@ impl App {
         let Some(run) = &self.player.run else { return false };
         if download(&format!("{}-{name}", run.layout.scenario_name), text).is_none() {
             self.show_notice(text!("files.not-saved"), true);
+        } else if self.running.has_draft() {
+            self.show_notice(text!("files.saved-with-draft"), true);
         }
         true
     }

@@ -61,7 +61,7 @@ impl App {
                     { later!(board, BoardEditors {
                         layout: run.layout.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
                         parts: run.clusters.iter().map(|cluster| cluster.parts.clone()).collect(),
-                        hues: run.hues.clone(), progress: run.moment.progress(), running: self.running.clone(),
+                        requests: self.requests.clone(), hues: run.hues.clone(), progress: run.moment.progress(), running: self.running.clone(),
                         interventions: self.interventions, faults_begun: self.faults_begun, boards: self.boards.clone(), shows_palette: self.shows_palette,
                         order: self.order.clone(), send: self.send.clone(),
                     }) }

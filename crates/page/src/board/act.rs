@@ -16,6 +16,7 @@ use faultline_board::meanings::Choice;
 use faultline_board::patterns::Pattern;
 use faultline_board::products::Product;
 use faultline_board::refusal::Fix;
+use faultline_board::tables::StoreId;
 use faultline_board::user_groups::{toggle_request, type_load_of};
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
@@ -71,6 +72,11 @@ pub enum Act {
     /// Replaces the workload's request definitions, one line per kind of request.
     WriteRequests(String),
     AddRequest(faultline_board::ready_made::ReadyMade),
+    /// Moves a kind of data to the store with this key.
+    Hold(String, String),
+    /// Applies the scenario that *Tables* has edited in the design with this index.
+    ChangeTables(u8, Box<serde_json::Value>),
+    CloseTables,
     /// Sets the scenario's request rate, from typed text.
     TypeLoad(String),
     /// Sets the request rate of one group of users, from typed text.
@@ -211,6 +217,9 @@ impl Editor {
             }),
             Act::AddRequest(ready) => self.add_request(props, ready),
             Act::WriteRequests(written) => self.write_requests(props, &written),
+            Act::Hold(kind, store) => self.hold(props, &kind, &store),
+            Act::ChangeTables(cluster, scenario) => self.change_tables(all, cluster, *scenario),
+            Act::CloseTables => self.tables = None,
             Act::TypeLoad(typed) => {
                 self.change_load(props, text!("board.load.changed"), |draft, _| type_load(draft, &typed))
             }
@@ -284,6 +293,7 @@ impl Editor {
                 drawing.open(&key, is_open);
                 Ok(String::new())
             }),
+            BoardCommand::Tables(key) => self.tables = Some(StoreId { cluster: props.cluster.into(), key }),
             BoardCommand::Duplicate => self.duplicate_selected(props),
             BoardCommand::Copy => self.copy_selected(props),
             BoardCommand::Paste => self.paste(props),

@@ -45,7 +45,7 @@ impl Editor {
     /// Changes the set of designs and makes design `next` active. Returns `false` if the change was rejected.
     ///
     /// Every design must be able to run, because a new design's layout comes from the run.
-    fn change_designs(
+    pub(super) fn change_designs(
         &mut self,
         all: &BoardEditors,
         next: u8,

@@ -63,7 +63,7 @@ impl Editor {
                 if let Some(note) = drawing.stand_in_note(key) { <p class="hint">{ note }</p> }
                 if let Some(why) = why_idle { <p class="hint" role="status">{ why }</p> }
                 if kind != Kind::Users { { self.count_row(key, kind, drawing) } } else if !is_interview { { self.own_load(props, key) } }
-                if kind == Kind::Users && !is_interview { { super::requests::requests(&self.design.draft, true, &self.act) } }
+                if kind == Kind::Users && !is_interview { { super::requests::requests(&self.design.draft, true, &self.act) }{ self.holders(props, drawing) } }
                 { self.action_buttons(props, key, drawing) }
                 { self.wires(key, drawing) }
                 <div class="board-wires">{ self.pattern_list(key, drawing) }{ self.kind_list(key, drawing) }</div>
@@ -246,6 +246,7 @@ impl Editor {
         html! {
             <div class="board-ways">
                 { self.order(if is_open { text!("board.close-part") } else { text!("board.open-part") }, BoardCommand::Open(key.to_string(), !is_open)) }
+                if matches!(drawing.kind(key), Some(Kind::Database | Kind::Ring)) { { self.order(text!("tables.title"), BoardCommand::Tables(key.to_string())) } }
                 if has_nodes { <button aria-haspopup="dialog" onclick={harm}>{ text!("board.break") }</button> }
                 { self.order(text!("board.duplicate"), BoardCommand::Duplicate) }
                 { self.order(text!("board.remove"), BoardCommand::Remove) }

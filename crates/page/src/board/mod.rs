@@ -43,6 +43,7 @@ pub mod start;
 mod state;
 mod surface;
 mod systems;
+mod tables;
 mod toast;
 mod wire_panel;
 
@@ -56,6 +57,7 @@ use super::shared::Shared;
 use super::view::View;
 use crate::in_later_part;
 use faultline_session::frame::{Figures, Layout, PartFrame};
+use faultline_session::request_figures::DesignRequests;
 use std::rc::Rc;
 use wasm_split_helpers::SplitLoaderError;
 use yew::prelude::*;
@@ -121,6 +123,8 @@ pub enum BoardCommand {
     Rename(String),
     /// Expands a part to show its nodes, or collapses it.
     Open(String, bool),
+    /// Opens the tables of the store with this key, or of the design's first store if it is empty.
+    Tables(String),
     Duplicate,
     Copy,
     Paste,
@@ -144,6 +148,8 @@ pub struct BoardEditors {
     /// The current metrics of each cluster.
     pub figures: Vec<Rc<Figures>>,
     pub parts: Vec<Rc<Vec<PartFrame>>>,
+    /// The latest figures of the named requests. They are fetched only while *Tables* is open.
+    pub requests: Rc<Vec<DesignRequests>>,
     /// The colour index of each cluster.
     pub hues: Rc<Vec<u8>>,
     /// While the run is fast-forwarding: the target time in simulated ns, and the progress in percent.

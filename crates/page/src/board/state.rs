@@ -64,6 +64,8 @@ pub struct Editor {
     /// Whether the list of what each request does is unfolded, and the title of the path whose steps are numbered.
     pub shows_paths: bool,
     pub shown_path: Option<String>,
+    /// The store whose tables were opened, while *Tables* is shown.
+    pub tables: Option<faultline_board::tables::StoreId>,
     /// The text in the palette's search field.
     pub sought_part: String,
     /// CSS selector of the element to focus once it is rendered.
@@ -124,6 +126,7 @@ impl Component for Editor {
             paths: Memo::new(),
             shows_paths: false,
             shown_path: None,
+            tables: None,
             sought_part: String::new(),
             to_focus: None,
             drag: None,
@@ -218,11 +221,14 @@ impl Component for Editor {
             }
         };
         html! {
-            <div class={classes!("board-edit", hue)} hidden={!all.shows_palette}>
-                { self.palette(&touched) }
-                <>{ for self.surfaces.iter().map(board) }</>
-                { self.inspector(&touched, &self.drawing(&touched)) }
-            </div>
+            <>
+                <div class={classes!("board-edit", hue)} hidden={!all.shows_palette}>
+                    { self.palette(&touched) }
+                    <>{ for self.surfaces.iter().map(board) }</>
+                    { self.inspector(&touched, &self.drawing(&touched)) }
+                </div>
+                { self.tables_dialog(all) }
+            </>
         }
     }
 }
@@ -438,7 +444,8 @@ impl Editor {
             } else {
                 text!("board.set").to_string()
             };
-            return self.apply(props, draft, what);
+            let added = faultline_board::tables::add_missing_parts(&mut draft, props.cluster.into());
+            return self.apply(props, draft, if added.is_empty() { what } else { added.join(" ") });
         }
         self.know(&props.send, design);
         // The setting that blocks a draft can be located only once the settings have loaded.

@@ -117,6 +117,7 @@ enum Act {
     StartOver,
     /// Sets the text of the next value for the client with this index.
     Type(usize, String),
+    TypeStatement(usize, String),
     /// Selects the node that faults target, by name.
     Aim(String),
     /// Selects the key that requests use, by index.
@@ -148,6 +149,8 @@ struct Open {
     verbs: Vec<Vec<Verb>>,
     /// Whether each write is a counted event, with no value to enter.
     counts_events: bool,
+    /// The statement that is offered first, if the designs have tables.
+    first_statement: Option<String>,
 }
 
 struct ByHand {
@@ -176,6 +179,7 @@ struct ByHand {
     design: Shared<Design>,
     shows_settings: bool,
     typed: BTreeMap<usize, String>,
+    statements: BTreeMap<usize, String>,
     target: String,
     key: usize,
     problem: Option<String>,
@@ -207,6 +211,7 @@ impl Component for ByHand {
             design: Shared::new(Design { number: instance::next(), ..Design::default() }),
             shows_settings: false,
             typed: BTreeMap::new(),
+            statements: BTreeMap::new(),
             target: String::new(),
             key: 0,
             problem: None,
@@ -271,6 +276,7 @@ impl Component for ByHand {
                 self.has_stepped = true;
             }
             Act::Type(client, typed) => drop(self.typed.insert(client, typed)),
+            Act::TypeStatement(client, typed) => drop(self.statements.insert(client, typed)),
             Act::Aim(target) => self.target = target,
             Act::Choose(key) => self.key = key,
             Act::ShowSettings => {
@@ -492,6 +498,7 @@ impl ByHand {
         let counts_events = scenario.as_deref().is_some_and(edit::has_only_sums);
         self.open = Some(Open {
             counts_events,
+            first_statement: scenario.as_deref().and_then(faultline_by_hand::statements::first_statement),
             scenario,
             playback,
             places,

@@ -37,6 +37,7 @@ impl ByHand {
                 if designs.len() > 1 { <p class="quiet">{ text!("hand.answers-of", designs = designs.join(" · ")) }</p> }
                 { self.keys_to_choose(script) }
                 { for clients.map(|client| self.client(open, script, client, figure)) }
+                if open.first_statement.is_some() && figure.is_none() { <p class="hint">{ text!("hand.statement-about") }</p> }
                 { self.messages(open) }
                 { self.faults(open, figure) }
             </div>
@@ -131,7 +132,14 @@ impl ByHand {
                 }
                 None => html! { <span class="quiet">{ text!("hand.waits") }</span> },
                 Some(Exchange { answer, tone, .. }) => {
-                    html! { <b class={match tone { Tone::Plain => "", Tone::Good => "good", Tone::Bad => "bad" }}>{ answer.clone() }</b> }
+                    // The rows of a query follow its first line.
+                    let (answer, rows) = answer.split_once('\n').unwrap_or((answer, ""));
+                    html! {
+                        <>
+                            <b class={match tone { Tone::Plain => "", Tone::Good => "good", Tone::Bad => "bad" }}>{ answer }</b>
+                            if !rows.is_empty() && lines.keys().last() == Some(step) { <pre class="hand-rows" tabindex="0">{ rows }</pre> }
+                        </>
+                    }
                 }
             };
             html! { <li><code lang="en">{ request.to_string() }</code>{ for sent.iter().zip(designs).map(answer) }</li> }
@@ -204,8 +212,31 @@ impl ByHand {
                     if verbs.len() > 3 + usize::from(figure.is_some()) { <details><summary>{ text!("hand.more") }</summary>{ for verbs.iter().skip(2).map(button) }</details> }
                     else { { for verbs.iter().skip(2).map(button) } }
                 </div>
+                if figure.is_none() { { self.statement_field(open, (client, &node.title), &label, waits || is_open) } }
                 if number.is_none() { <p class="bad" role="alert">{ text!("hand.no-number") }</p> }
             </section>
+        }
+    }
+
+    /// Renders the field in which a client's next statement is typed, if the designs have tables.
+    fn statement_field(
+        &self,
+        open: &Open,
+        (client, title): (usize, &str),
+        label: &Label,
+        waits: bool,
+    ) -> Html {
+        let Some(first) = &open.first_statement else { return Html::default() };
+        let text = self.statements.get(&client).unwrap_or(first).clone();
+        let action = (!waits).then(|| Action::Send(Request::of_statement(label.clone(), &text)));
+        let oninput = self.send.reform(move |event: InputEvent| {
+            Act::TypeStatement(client, event.target_unchecked_into::<web_sys::HtmlTextAreaElement>().value())
+        });
+        html! {
+            <div class="hand-statement">
+                <textarea rows="3" lang="en" spellcheck="false" autocapitalize="off" aria-label={text!("hand.statement-of", client = title)} value={text} {oninput} />
+                { self.button_for(text!("hand.send-statement"), title, action) }
+            </div>
         }
     }
 

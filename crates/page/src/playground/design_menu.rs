@@ -63,6 +63,7 @@ impl View for DesignMenu {
                     { order("gallery", text!("board.select-all").to_string(), BoardCommand::SelectAll) }
                     { order("file", text!("board.paste").to_string(), BoardCommand::Paste) }
                 }
+                { order("gallery", text!("tables.menu").to_string(), BoardCommand::Tables(String::new())) }
                 { entry(send, "step", text!("hand.send"), || Message::SendByHand) }
                 { order("duplication", text!("board.design-duplicate").to_string(), BoardCommand::DuplicateDesign) }
                 if self.layout.clusters.len() > 1 { { order("close", text!("board.design-remove", design = faultline_texts::name(name)), BoardCommand::RemoveDesign) } }

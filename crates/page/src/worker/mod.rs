@@ -186,7 +186,7 @@ impl Worker {
             (Some(request), Some(reports)) if is_for_reports(&request) => {
                 match reports(&self.driver, &request) {
                     Reply::Now(answer) => answer.into_iter().collect(),
-                    Reply::Trace(trace) => return post(&self.scope, &Response::Trace(trace)),
+                    Reply::Response(response) => return post(&self.scope, &response),
                     Reply::Begun(search) => {
                         self.search = Some(search);
                         Vec::new()

@@ -22,8 +22,8 @@ use faultline_session::link::ShareLink;
 use faultline_session::messages::{Request, Response};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Picture, Question};
+use faultline_session::request_figures::DesignRequests;
 use faultline_session::run::ScriptPlayer;
-use faultline_session::trace_view::TraceAnswer;
 use faultline_texts::{text, with_readable_error};
 use std::cell::RefCell;
 use wasm_bindgen::JsCast;
@@ -36,7 +36,7 @@ pub type Reports = fn(&Driver, &Request) -> Reply;
 pub enum Reply {
     /// An immediate reply, or `None` if the reply is posted later.
     Now(Option<FromWorker>),
-    Trace(TraceAnswer),
+    Response(Response),
     Begun(Search),
 }
 
@@ -73,7 +73,11 @@ fn try_reply(driver: &Driver, request: &Request) -> Result<Reply, String> {
     Ok(match request {
         Request::PrepareTraces => Reply::Now(None),
         Request::Trace(question) => {
-            Reply::Trace(question.answer(driver.session().ok_or(text!("worker.no-run"))?))
+            Reply::Response(Response::Trace(question.answer(driver.session().ok_or(text!("worker.no-run"))?)))
+        }
+        Request::NamedRequests(cluster) => {
+            let figures = driver.session().map(|session| DesignRequests::of(session, *cluster));
+            Reply::Response(Response::NamedRequests(figures.unwrap_or_default()))
         }
         Request::Harden(job) => Reply::Now(Some(FromWorker::Told(Answer::Worked(harden(job)?).to_bytes()))),
         Request::Released(ToWorker::Ask(question)) => ask(driver, question)?,

@@ -30,6 +30,7 @@ fn everything_in_the_corpus_can_be_read_or_is_refused() {
                 Some("history_jepsen_log") => history(Format::JepsenLog),
                 Some("scenario") => drop(scenario::parse(&text)),
                 Some("share_link") => drop(ShareLink::decode(&text)),
+                Some("sql") => drop(faultline_query::outline(&text)),
                 other => panic!("nothing reads {other:?}"),
             }
             read += 1;

@@ -96,7 +96,7 @@ impl Page {
         let said = match response {
             Response::Released(said) => said,
             Response::Explanations(explanations) => return self.explanations = explanations,
-            Response::Trace(_) => panic!("no trace is asked for"),
+            Response::Trace(_) | Response::NamedRequests(_) => panic!("nothing else is asked for"),
         };
         let FromWorker::Frame(mut frame) = said else { return self.heard.push(said) };
         self.moments.push((frame.time_ns, frame.leads_to_ns));

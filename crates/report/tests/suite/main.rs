@@ -48,6 +48,8 @@ mod sql_scenarios;
 mod sql_systems;
 mod stores;
 mod story;
+mod tables;
+mod tables_oracle;
 mod traces;
 mod transactions;
 mod twins;

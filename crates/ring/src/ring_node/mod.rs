@@ -72,6 +72,7 @@ mod holding;
 mod light_transaction;
 mod membership;
 mod outdated;
+mod query;
 mod reads;
 mod repair_job;
 mod replica;

@@ -339,7 +339,7 @@ impl RingNode {
         };
         let slice = match asked {
             AskedRows::Row(key) => Slice { first: self.settings.keys.rank(key), rows: 1 },
-            AskedRows::Slice(slice) => slice,
+            AskedRows::Slice(slice) => slice.on_disk(&self.settings.keys),
         };
         let reading = storage.store.plan_read(slice);
         if reading.tables == 0 {
@@ -409,8 +409,8 @@ impl RingNode {
                     RingMessage::ReadReply { ticket, row: self.row_to_show(key), is_digest }
                 }
                 AskedRows::Slice(slice) => {
-                    let keys = slice.keys(&self.settings.keys).iter();
-                    let rows: Vec<Row> = keys.map(|key| self.row_to_show(*key)).collect();
+                    let keys = slice.listed(&self.settings.keys);
+                    let rows: Vec<Row> = keys.iter().map(|key| self.row_to_show(*key)).collect();
                     let stamp = stamp(&rows);
                     RingMessage::Slice { ticket, rows: (!is_digest).then(|| Rc::new(rows)), stamp }
                 }

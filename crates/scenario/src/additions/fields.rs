@@ -4,6 +4,7 @@
 use crate::limits::INTERVAL_MS;
 use crate::schema::*;
 use faultline_setting::{Numbers, between};
+use std::collections::BTreeMap;
 
 /// The range of VRRP's master-down interval. Its least value is three advertisements, one centisecond apart.
 pub const TAKEOVER_MS: Numbers = between(30.0, INTERVAL_MS.most);
@@ -24,8 +25,18 @@ super::additions! {
     }
     AppSection in name => AppAdditions {}
     CachePartSection in name => CacheAdditions {}
-    SqlSection in name => SqlAdditions {}
-    RingSection in name => RingAdditions {}
+    SqlSection in name => SqlAdditions {
+        /// The store's tables, as `CREATE TABLE` and `CREATE INDEX` statements. Comments give their sizes.
+        pub tables: String,
+        /// For each named request, the statements that this store answers it with, in place of the request's steps.
+        pub statements: BTreeMap<String, Vec<String>>,
+    }
+    RingSection in name => RingAdditions {
+        /// The store's tables, as `CREATE TABLE` and `CREATE INDEX` statements. Comments give their sizes.
+        pub tables: String,
+        /// For each named request, the statements that this store answers it with, in place of the request's steps.
+        pub statements: BTreeMap<String, Vec<String>>,
+    }
     CollectorsSection in name => CollectorsAdditions {}
     LogSection in name => LogAdditions {}
     WorkersSection in name => WorkersAdditions {}

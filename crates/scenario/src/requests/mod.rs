@@ -8,6 +8,7 @@ pub mod statement;
 
 use super::ScenarioError;
 use super::schema::{RequestSection, WorkloadSection};
+use faultline_query::QueryError;
 use faultline_setting::shortened;
 use faultline_texts_core::text;
 use faultline_workload::data::Kinds;
@@ -44,6 +45,9 @@ pub fn steps(
     request: &RequestSection,
     workload: &WorkloadSection,
 ) -> Result<Vec<Step>, ScenarioError> {
+    if are_statements(&request.steps) {
+        return statement_steps(path, request, workload);
+    }
     let mut steps = Vec::new();
     for (index, statement) in statements(path, request)?.iter().enumerate() {
         let act = match statement {
@@ -62,17 +66,79 @@ pub fn steps(
     Ok(steps)
 }
 
-/// Compiles a request into a program; `None` if its steps are plain reads and writes.
+/// Returns whether a request's steps are SQL. The older steps `insert payments[new]` and `delete rows` are not.
+pub fn are_statements(steps: &[String]) -> bool {
+    steps.iter().any(|step| {
+        let mut words = step
+            .split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+            .filter(|word| !word.is_empty());
+        let (verb, words) = (words.next().unwrap_or_default().to_ascii_lowercase(), Vec::from_iter(words));
+        let has =
+            |keyword: &str| words.len() > 1 && words.iter().any(|word| word.eq_ignore_ascii_case(keyword));
+        match verb.as_str() {
+            "select" | "update" => true,
+            "insert" => has("values") || has("into"),
+            "delete" => has("from"),
+            "begin" | "start" => words.len() > 2,
+            _ => false,
+        }
+    })
+}
+
+/// Converts an error in a statement. It names the line only if the statement has several.
+pub(crate) fn statement_error(path: String, text: &str, error: &QueryError) -> ScenarioError {
+    let problem = if text.trim().contains('\n') { error.to_string() } else { error.message.clone() };
+    ScenarioError::wrong(path, text!("refusal.statement", problem = problem.trim_end_matches(['.', '。'])))
+}
+
+/// Returns one step for each table that a request's statements read or write. A table belongs to the kind of data of
+/// the same name, or else to the first.
+fn statement_steps(
+    path: &str,
+    request: &RequestSection,
+    workload: &WorkloadSection,
+) -> Result<Vec<Step>, ScenarioError> {
+    let mut steps = Vec::new();
+    for (index, text) in request.steps.iter().enumerate() {
+        for outline in faultline_query::outline(text)
+            .map_err(|error| statement_error(step_path(path, index), text, &error))?
+        {
+            let act = if outline.is_write { Act::Write } else { Act::Read };
+            let kind =
+                |table: &String| workload.kinds_of_data().position(|kind| kind.eq_ignore_ascii_case(table));
+            steps.extend(outline.tables.iter().map(|table| Step { act, data: kind(table).unwrap_or(0) }));
+        }
+    }
+    Ok(steps)
+}
+
+/// Compiles a request into a program; `None` if its steps are plain reads and writes, or SQL statements.
 pub fn program(
     path: &str,
     request: &RequestSection,
     workload: &WorkloadSection,
 ) -> Result<Option<Program>, ScenarioError> {
+    if are_statements(&request.steps) {
+        return Ok(None);
+    }
     let statements = statements(path, request)?;
     if statements.iter().all(Statement::is_plain) {
         return Ok(None);
     }
     compiler::compile(path, (&request.steps, &statements), workload).map(Some)
+}
+
+/// Returns a warning for a request whose only row has a label. `read messages[user]` looks like a query by user,
+/// but a label only tells the rows of one request apart.
+pub fn idle_label<'r>(steps: impl Iterator<Item = &'r str>) -> Option<String> {
+    let steps = Vec::from_iter(steps);
+    let [step] = steps[..] else { return None };
+    let statement @ Statement::Access(Act::Read, ..) = Statement::parse(step).ok()? else { return None };
+    let [row] = Vec::from_iter(statement.rows())[..] else { return None };
+    let is_idle = !["", "new", "partner"].contains(&row.label.as_str());
+    is_idle.then(|| {
+        text!("refusal.idle-label", step = shortened(step.trim()), table = row.data, column = row.label)
+    })
 }
 
 fn statements(path: &str, request: &RequestSection) -> Result<Vec<Statement>, ScenarioError> {

@@ -19,6 +19,7 @@ use serde_json::{Value, json};
 
 pub const STEPS_MAX: usize = 500;
 pub const KEYS_MAX: usize = 200;
+pub(crate) const STATEMENTS_MAX: usize = 100;
 pub const CLIENTS_MAX: usize = 16;
 /// The maximum total of all waits in a script: one simulated hour.
 pub const WAIT_MS_MAX: f64 = 3_600_000.0;
@@ -76,6 +77,14 @@ impl Script {
     pub fn requests(&self) -> impl Iterator<Item = &Request> {
         self.steps.iter().filter_map(|step| match &step.action {
             Action::Send(request) => Some(request),
+            _ => None,
+        })
+    }
+
+    /// Returns the text of each `sql` step, with the step's index.
+    pub fn statements(&self) -> impl Iterator<Item = (usize, &str)> {
+        self.steps.iter().enumerate().filter_map(|(index, step)| match &step.action {
+            Action::Send(request) => Some((index, request.statement()?)),
             _ => None,
         })
     }

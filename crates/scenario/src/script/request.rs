@@ -38,7 +38,7 @@ impl TryFrom<Value> for Label {
     fn try_from(value: Value) -> Result<Label, String> {
         let is_name = |name: &&str| {
             (1..=NAME_CHARS_MAX).contains(&name.chars().count())
-                && !name.contains(|sign: char| sign.is_control() || sign == '*')
+                && !name.contains(|sign: char| sign.is_control() || sign == '*' || sign == STATEMENT)
         };
         let label =
             value.as_str().filter(is_name).map(Label::of).or_else(|| whole(&value).map(Label::Number));
@@ -80,7 +80,7 @@ pub enum Verb {
 }
 
 /// The name of each script verb, with placeholders for its arguments.
-const VERBS: [(&str, &str); 10] = [
+const VERBS: [(&str, &str); 11] = [
     ("read", "KEY"),
     ("write", "KEY, VALUE"),
     ("add", "KEY, AMOUNT"),
@@ -91,7 +91,12 @@ const VERBS: [(&str, &str); 10] = [
     ("begin", ""),
     ("commit", ""),
     ("abort", ""),
+    ("sql", "STATEMENT"),
 ];
+
+/// Begins the key of a request that is a statement. [`Verb`] is released and cannot gain a variant, so a statement is
+/// stored as a read of this noncharacter followed by its text.
+const STATEMENT: char = '\u{fdd0}';
 
 pub fn verb_names() -> Vec<String> {
     VERBS.map(|(verb, _)| verb.to_string()).to_vec()
@@ -151,13 +156,27 @@ impl Request {
         Request { client, key: verb.has_key().then_some(key), verb }
     }
 
+    /// Creates a request that sends SQL, or the statements of a named request.
+    pub fn of_statement(client: Label, text: &str) -> Request {
+        Request::new(client, Verb::Read, Label::Name(format!("{STATEMENT}{text}")))
+    }
+
+    /// Returns the text of a request that is a [statement](Self::of_statement).
+    pub fn statement(&self) -> Option<&str> {
+        let Some(Label::Name(name)) = &self.key else { return None };
+        name.strip_prefix(STATEMENT)
+    }
+
     pub fn keys(&self) -> impl Iterator<Item = &Label> {
         let last = if let Verb::Range(last) = &self.verb { Some(last) } else { None };
-        self.key.iter().chain(last)
+        self.key.iter().filter(|_| self.statement().is_none()).chain(last)
     }
 
     /// Describes the request without its client, such as `write price 12`.
     pub fn describe(&self) -> String {
+        if let Some(text) = self.statement() {
+            return Vec::from_iter(text.split_whitespace()).join(" ");
+        }
         let arguments = self.key.iter().cloned().chain(self.verb.argument());
         arguments.fold(self.verb.name().replace('_', " "), |words, argument| format!("{words} {argument}"))
     }
@@ -180,6 +199,9 @@ impl TryFrom<Vec<Value>> for Request {
             Label::try_from(value.clone()).map_err(|problem| format!("the {what} {problem}"))
         };
         let verb = match (name.as_str(), arguments) {
+            ("sql", [Value::String(text)]) => {
+                return Ok(Request::of_statement(label("client", client)?, text));
+            }
             ("read", [_]) => Verb::Read,
             ("write", [_, value]) => Verb::Write(number(value)?),
             ("add", [_, amount]) => Verb::Add(number(amount)?),
@@ -203,7 +225,11 @@ fn written((verb, arguments): (&str, &str)) -> String {
 }
 
 impl From<Request> for Vec<Value> {
-    fn from(Request { client, verb, key }: Request) -> Vec<Value> {
+    fn from(request: Request) -> Vec<Value> {
+        if let Some(text) = request.statement() {
+            return vec![request.client.clone().into(), "sql".into(), text.into()];
+        }
+        let Request { client, verb, key } = request;
         [client.into(), verb.name().into()]
             .into_iter()
             .chain(key.into_iter().chain(verb.argument()).map(Value::from))

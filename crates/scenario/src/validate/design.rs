@@ -12,6 +12,7 @@ use crate::kind::may_call;
 use crate::limits::{DATA_MAX, PART_CHARS_MAX, PARTS_MAX};
 use crate::prices::PriceSheet;
 use crate::schema::{Caching, DesignSection, PartSection, ReadFrom, Scenario, SqlSection, VersionsMode};
+use crate::tables::are_statements;
 use faultline_texts_core::{separator, text};
 use faultline_workload::steps::Act;
 use std::collections::BTreeSet;
@@ -397,7 +398,11 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
     };
     let users =
         (0..design.parts.len()).filter(|part| matches!(design.parts[*part].content, Content::Users(_)));
-    let has_steps = scenario.workload.requests.values().any(|request| request.steps.len() > 1)
+    let has_steps = scenario
+        .workload
+        .requests
+        .values()
+        .any(|request| request.steps.len() > 1 && !are_statements(&request.steps))
         || scenario.has_transactions();
     let behind = (0..design.parts.len()).find(|part| design.behind(*part).is_some());
     if design.has_own_kinds()
@@ -434,6 +439,23 @@ pub(super) fn one_source_of_truth(path: &str, design: &Design, scenario: &Scenar
         {
             let lacks = |is_write: bool| design.asked(part, data, is_write).next().is_none();
             let problem = match data {
+                _ if lacks(true)
+                    && !lacks(false)
+                    && !data.is_empty()
+                    && let Some(wire) = design
+                        .asked(part, data, false)
+                        .flat_map(|read| design.wires_to(read.to))
+                        .find(|wire| wire.into.as_deref().is_some_and(|into| into != data)) =>
+                {
+                    let [workers, store] = [wire.from, wire.to].map(|part| &design.parts[part].key);
+                    text!(
+                        "refusal.derived-as-other",
+                        data,
+                        store,
+                        workers,
+                        other = wire.into.as_deref().unwrap_or_default()
+                    )
+                }
                 _ if lacks(false) != lacks(true) && design.called_by(part).any(|wire| wire.on.is_some()) => {
                     text!("refusal.one-direction", writes = lacks(true))
                 }

@@ -17,6 +17,7 @@ mod requests;
 mod script;
 mod service;
 mod sharded_sql;
+mod tables;
 mod traffic;
 mod transactions;
 mod wires;
@@ -58,6 +59,7 @@ pub fn validate(scenario: &Scenario) -> Checked {
     money::stored_data(scenario)?;
     clusters::check(scenario, &prices)?;
     requests::check(scenario)?;
+    tables::check(scenario)?;
     transactions::check(scenario)?;
     memory::check(scenario)?;
     for (index, promise) in scenario.checks.promises.iter().enumerate() {

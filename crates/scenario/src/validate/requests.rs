@@ -8,6 +8,7 @@ use crate::flow::closure;
 use crate::meaning::Meaning;
 use crate::requests::{program, steps};
 use crate::schema::{Scenario, VersionsMode};
+use crate::tables::are_statements;
 use faultline_texts_core::text;
 use faultline_workload::data::Kinds;
 use faultline_workload::operation::KeyId;
@@ -44,6 +45,9 @@ pub(super) fn check(scenario: &Scenario) -> Checked {
         design::name("workload.requests", text!("refusal.a-kind-of-request"), "book-a-seat", name)?;
         let path = format!("workload.requests.{name}");
         let mut steps = steps(&path, request, workload)?;
+        if are_statements(&request.steps) {
+            continue;
+        }
         let is_program = program(&path, request, workload)?.is_some();
         for (place, step) in steps.iter().enumerate().filter(|_| !is_program) {
             let has_read = |other: &Step| other.act == Act::Read && other.data == step.data;
@@ -126,7 +130,7 @@ fn served(cluster: usize, design: &Design, names: &[&str], every: &[Vec<Step>]) 
 
 /// Returns the first parts that users reach, other than routers. Multi-step requests follow the routes of
 /// writes.
-fn first_services(design: &Design, users: usize, names: &[&str]) -> Vec<usize> {
+pub(super) fn first_services(design: &Design, users: usize, names: &[&str]) -> Vec<usize> {
     let is_router = |part: &usize| design.kind_of(*part).is_router();
     let further = |part: usize| {
         names.iter().filter(|_| is_router(&part)).flat_map(|data| design.routes(part, data, true)).collect()

@@ -8,8 +8,8 @@ use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
 use crate::names::{NodeRole, seats};
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::{
-    Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STEPS_MAX, Script, Step, Verb,
-    WAIT_MS_MAX,
+    Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STATEMENTS_MAX, STEPS_MAX, Script, Step,
+    Verb, WAIT_MS_MAX,
 };
 use crate::violation;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
@@ -46,6 +46,7 @@ fn limits(scenario: &Scenario, script: &Script) -> Checked {
     let faults = script.steps.iter().filter(|step| matches!(step.action, Action::Do { .. })).count();
     for (what, count, most) in [
         (text!("refusal.counted.steps"), script.steps.len(), STEPS_MAX),
+        (text!("sql.of.statements"), script.statements().count(), STATEMENTS_MAX),
         (text!("refusal.rows"), script.rows.len(), KEYS_MAX),
         (text!("refusal.counted.keys"), script.all_keys().len(), KEYS_MAX),
         (text!("refusal.counted.clients"), script.all_clients().len(), CLIENTS_MAX),
@@ -178,6 +179,7 @@ impl ScriptChecker<'_> {
         let at = |field: &str| format!("{path}.{field}");
         let before = &self.script.steps[..index];
         let problem = match action {
+            Action::Send(request) if request.statement().is_some() => return Ok(()),
             Action::Send(request) => return self.request(path, request),
             Action::Do { for_ms: Some(ms), .. } if !above_zero(DURATION_MS_MAX).contains(*ms) => {
                 ("for_ms", violation::number(*ms, false, above_zero(DURATION_MS_MAX)))

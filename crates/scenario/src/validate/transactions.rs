@@ -82,6 +82,10 @@ pub(super) fn check_script(scenario: &Scenario, script: &Script) -> Checked {
     for (index, step) in script.steps.iter().enumerate() {
         let Action::Send(request) = &step.action else { continue };
         match request.verb {
+            _ if request.statement().is_some() && open.contains_key(&request.client) => {
+                let path = format!("script.steps[{index}]");
+                return Err(ScenarioError::wrong(path, text!("refusal.script-statement-in-transaction")));
+            }
             Scripted::Begin => all.extend(open.insert(&request.client, (index, Vec::new()))),
             Scripted::Commit | Scripted::Abort => all.extend(open.remove(&request.client)),
             _ => open.get_mut(&request.client).into_iter().for_each(|(_, keys)| keys.extend(request.keys())),

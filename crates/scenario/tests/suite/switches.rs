@@ -12,7 +12,11 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// The fields that have no control, each with the reason. A field covers all its nested fields.
-const EXCEPTIONS: [(&str, &str, &str); 43] = [
+const EXCEPTIONS: [(&str, &str, &str); 47] = [
+    ("SqlSection", "tables", "Tables edits them"),
+    ("SqlSection", "statements", "Tables edits them"),
+    ("RingSection", "tables", "Tables edits them"),
+    ("RingSection", "statements", "Tables edits them"),
     ("UsersSection", "group", "groups are named in the file"),
     ("WorkloadSection", "groups", "groups are named in the file"),
     ("CdnSection", "name", "names the part, does nothing"),

@@ -64,6 +64,9 @@ pub(super) fn wrong_data(run: &ClusterRun, figures: &Figures) -> Vec<(Cause, Str
             kinds.zip(copies.all_wrong()).map(|((kind, count), (_, sentence, _))| (kind, count, sentence)),
         );
     }
+    if let count @ 1.. = run.wrong_copies() {
+        found.push((WrongData::OutdatedCopies, count, text!("requests.wrong-copies", count = whole(count))));
+    }
     let mut all = Vec::new();
     for (kind, count, mut sentence) in found {
         let causes = run.causes_of_wrong_data(kind);

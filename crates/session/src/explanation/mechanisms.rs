@@ -237,7 +237,7 @@ pub(super) fn describe(names: &Names, cause: &Cause) -> (&'static str, String) {
         }
         _ => String::new(),
     };
-    (name, sentence)
+    super::tables::refine(names, cause, (name, sentence))
 }
 
 /// Returns the minimum of in-sync replicas and the replication factor of a cause's log, if the minimum is so
@@ -332,6 +332,7 @@ fn describe_wrong_data(names: &Names, cause: &Cause, kind: WrongData) -> (&'stat
         WrongData::CopyRepeats => ("redelivery", text!("explanation.why.redelivery", part)),
         WrongData::CopyOrphans => ("orphaned_copy", text!("explanation.why.orphaned-copy", part)),
         WrongData::CopyDiffers => ("reordered_writes", text!("explanation.why.reordered-writes").to_string()),
+        WrongData::OutdatedCopies => ("dual_write", text!("explanation.why.outdated-copies").to_string()),
         WrongData::Conflicts => ("write_conflict", text!("explanation.why.write-conflict").to_string()),
         WrongData::ViewsTwice => ("redelivery", text!("explanation.why.counted-twice", part)),
         _ if matches!(fault, Some(FaultSpec::CountingBug { .. })) => {

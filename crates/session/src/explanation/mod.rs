@@ -12,6 +12,7 @@ mod faults;
 mod mechanisms;
 mod names;
 mod settings;
+mod tables;
 
 #[allow(deprecated)]
 pub use crate::compat::{from_bytes, to_bytes};

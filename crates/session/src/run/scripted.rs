@@ -154,6 +154,14 @@ fn begins_alike(session: &Session, scenario: &Scenario) -> bool {
             Scenario { script, ..scenario.clone() },
             scenario.script.as_ref().map(|script| (script.only_adds(), script.has_transactions())),
             has_sums.then(|| scenario.windows_span_ms()),
+            // Nodes get the plans of statements when they are built.
+            Vec::from_iter(
+                scenario
+                    .script
+                    .iter()
+                    .flat_map(|script| script.statements())
+                    .map(|(_, text)| text.to_string()),
+            ),
         )
     };
     session.bucket == bucket_for(expected_end(scenario))

@@ -38,7 +38,11 @@
 //! limited number of them. Without a configuration service, a server that restarts keeps the role that a person last gave
 //! it, and a person has to promote a replica.
 //!
-//! Simplified: all kinds of data are in one table, which has only its primary key. Any error rolls a transaction back,
+//! A query on declared tables takes core time for each row that it examines. A write takes a quarter more for each index
+//! that it changes.
+//!
+//! Simplified: without declared tables, all kinds of data are in one table, which has only its primary key. A query on
+//! declared tables reads one page at most, takes no locks, and is not part of a transaction. Any error rolls a transaction back,
 //! also a duplicate key. A replica's relay log is also its binlog, and recovery applies it after a crash.
 //! Applying a transaction reads no pages. Writing changed pages costs nothing. An index orders rows by how often they were
 //! written. Replicas confirm a write when it is on their disk, not when it is in their memory. A server with errant
@@ -83,6 +87,7 @@ use errant::Divergence;
 use faultline_engine::disk::File;
 use faultline_engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
 use faultline_workload::operation::{Cell, KeyId, Number, OperationKind, Request, Versioned};
+use faultline_workload::statements::local_indexes_written;
 use locks::Locks;
 use point_in_time::PointInTime;
 pub use query::Execute;
@@ -111,6 +116,10 @@ const SOURCE_SILENT_AFTER: SimDuration = SimDuration::from_ms(1_000);
 const BACKGROUND_SYNC_EVERY: SimDuration = SimDuration::from_ms(1_000);
 /// CPU time for a control message, such as a health check.
 const CONTROL_SERVICE: SimDuration = SimDuration(20_000);
+/// Changing this many entries of secondary indexes takes as long as writing a row.
+const ENTRIES_PER_ROW_WRITE: u64 = 4;
+/// The CPU time of a query is cut off here, which is longer than any run, so that times cannot overflow.
+const QUERY_TIME_MAX: SimDuration = SimDuration::from_ms(1_000_000_000);
 const SNAPSHOT_PAGE_SERVICE: SimDuration = SimDuration(200_000);
 /// Number of transactions that crash recovery replays in one batch.
 const RECOVERY_PIECE: u64 = 256;
@@ -293,9 +302,20 @@ impl MySql {
     fn query_time(&self, request: &Request, stream: &mut Stream) -> SimDuration {
         let services = &self.settings.services;
         match request.kind {
-            kind if kind.is_write() => services.write.sample(stream) + self.settings.encryption.per_io,
+            kind if kind.is_write() => {
+                let row = services.write.sample(stream);
+                let entries = SimDuration(row.0 / ENTRIES_PER_ROW_WRITE * local_indexes_written(request));
+                row + entries + self.settings.encryption.per_io
+            }
             kind if kind.has_rows() => {
-                let rows = SimDuration(services.row.sample(stream).0 * self.rows_touched(request));
+                let rows = SimDuration(
+                    services
+                        .row
+                        .sample(stream)
+                        .0
+                        .saturating_mul(self.rows_touched(request))
+                        .min(QUERY_TIME_MAX.0),
+                );
                 services.read.sample(stream) + rows
             }
             _ => services.read.sample(stream),
@@ -305,6 +325,9 @@ impl MySql {
     /// Returns the number of rows that a multi-row query reads: its range or, for a top query over groups,
     /// this shard's share of the grouped rows, found through an index.
     fn rows_touched(&self, request: &Request) -> u64 {
+        if let Some((.., reply)) = self.execute_query(request) {
+            return reply.work.rows_examined;
+        }
         if request.kind != OperationKind::SelectTop {
             return u64::from(request.rows);
         }

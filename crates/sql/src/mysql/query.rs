@@ -7,7 +7,11 @@ use crate::message::{Remaining, Row, SqlMessage};
 use crate::query_proxy::gather::answer_with_rows;
 use crate::shard_map::KeyRange;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
+use faultline_tables::catalog::Catalog;
+use faultline_tables::execution::{Query, Targets};
+use faultline_tables::plan::Reach;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy};
+use faultline_workload::statements::{Reply, query_of};
 use faultline_workload::tally::Tally;
 
 /// Size in bytes of one aggregated result row: a name and a number.
@@ -103,7 +107,9 @@ impl MySql {
         } else {
             Cause::StaleMap
         };
-        (is_point && !self.owns(request.key) || moves_away).then_some(cause)
+        let is_elsewhere =
+            if is_point { !self.owns(request.key) } else { !query.is_direct() && self.is_misrouted(request) };
+        (is_elsewhere || moves_away).then_some(cause)
     }
 
     pub(super) fn owns(&self, key: KeyId) -> bool {
@@ -255,6 +261,7 @@ impl MySql {
             }
             kind if kind.has_rows() => {
                 let rows = match kind {
+                    _ if let Some(rows) = self.answer_query(&request) => rows,
                     OperationKind::Top => self.top(usize::from(request.rows)),
                     OperationKind::SelectTop => self.top_counts(&request),
                     _ => self.scan(&request),
@@ -268,6 +275,30 @@ impl MySql {
                 self.reply(&query, Response { served_by, ..response }, ctx);
             }
         }
+    }
+
+    /// Executes a query of a statement on this server's rows. Returns `None` if the request is none.
+    pub(super) fn execute_query<'s>(&'s self, request: &Request) -> Option<(&'s Catalog, Query<'s>, Reply)> {
+        let catalog = self.settings.keys.catalog()?;
+        let query = query_of(catalog, request)?;
+        let reply = Reply::of_node(catalog, &query, |key| self.owns(key), |key| self.row(key).content);
+        Some((catalog, query, reply))
+    }
+
+    fn answer_query(&self, request: &Request) -> Option<Vec<Row>> {
+        let (catalog, query, reply) = self.execute_query(request)?;
+        Some(reply.encode(catalog, &query).into_iter().map(Row::of_selected).collect())
+    }
+
+    /// Returns whether a query was sent here for a row that has moved to another shard.
+    fn is_misrouted(&self, request: &Request) -> bool {
+        let query = self.settings.keys.catalog().and_then(|catalog| query_of(catalog, request));
+        query.is_some_and(|query| match (query.route.reach, query.targets()) {
+            (Reach::One, Targets::Owners(owners)) => {
+                self.range.is_none_or(|range| !range.contains(self.settings.sharding.point_of(owners[0])))
+            }
+            _ => false,
+        })
     }
 
     /// Returns this shard's rows in a key range, in key order, up to the request's limit.

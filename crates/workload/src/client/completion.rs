@@ -4,6 +4,7 @@
 use super::{Client, ClientHost, PendingOperation};
 use crate::client_event::{ClientEvent, Completed};
 use crate::operation::{OperationKind, Outcome, Request, Response, ServedBy, Versioned};
+use crate::statements::{ReturnedRow, Work, marked_with_plan, values};
 use crate::steps::{Stepped, Steps};
 use faultline_engine::Context;
 
@@ -16,6 +17,7 @@ impl Client {
             return self.on_statement_response(ticket, &stepped.0, ctx);
         }
         let Some(waiting) = self.pending.remove(ticket) else { return };
+        self.report_finished(&waiting, stepped.last().outcome, Work::of(&stepped.0), ctx);
         if let Some(steps @ Steps(_, Some(_))) = &waiting.steps {
             self.program_ended(&waiting, steps, stepped, ctx);
             return self.forget_old_tickets();
@@ -40,7 +42,14 @@ impl Client {
         ctx: &mut Context<P>,
     ) {
         for answer in &stepped.0[..stepped.0.len() - 1] {
-            if let Some(step) = steps.0.iter().find(|step| step.id == answer.id.in_attempt(0)) {
+            let place = answer.id.in_attempt(0).0.wrapping_sub(steps.id().0);
+            if let Some((key, number)) = values::of_response(answer) {
+                ctx.output(ClientEvent::Returned { id: steps.id(), key, number });
+            } else if let Some(row) = ReturnedRow::of(answer) {
+                self.report_row(waiting, row, answer, ctx);
+            } else if let Some(step) =
+                steps.0.get(place as usize).filter(|step| step.kind != OperationKind::Select)
+            {
                 ctx.output(ClientEvent::Step(Completed {
                     id: answer.id,
                     ..self.answered(waiting, step, answer)
@@ -82,6 +91,7 @@ impl Client {
         outcome: Outcome,
         ctx: &mut Context<P>,
     ) {
+        self.report_finished(waiting, outcome, Work::default(), ctx);
         if let Some(steps @ Steps(_, Some(_))) = &waiting.steps {
             let writes = self.unanswered(waiting, outcome).filter(|done| done.kind.is_write());
             writes.for_each(|done| ctx.output(ClientEvent::Step(done)));
@@ -105,7 +115,7 @@ impl Client {
         // Per-row checkers model neither conditional writes nor locks.
         let kind = match request.kind {
             OperationKind::Replace => OperationKind::Write,
-            OperationKind::ReadForUpdate => OperationKind::Read,
+            OperationKind::ReadForUpdate | OperationKind::Select => OperationKind::Read,
             kind => kind,
         };
         Completed {
@@ -114,7 +124,10 @@ impl Client {
             key: request.key,
             invoked: waiting.invoked,
             outcome,
-            result: Versioned::default(),
+            result: waiting
+                .named
+                .filter(|_| self.is_of_table(request))
+                .map_or_else(Versioned::default, marked_with_plan),
             endpoint: self.route.node(waiting.endpoint),
             served_by: ServedBy::default(),
             shard: 0,

@@ -20,6 +20,7 @@ mod completion;
 mod connection;
 mod following;
 mod holding;
+mod named;
 mod scripted;
 mod transaction;
 
@@ -37,6 +38,7 @@ use super::operation::{
 };
 use super::probe::{Probe, Prober};
 use super::route::{Route, Topology};
+use super::statements::Work;
 use super::steps::Steps;
 use faultline_engine::{Context, NodeId, PendingTable, Process, SimDuration, SimTime, Ticket};
 use std::collections::{BTreeMap, VecDeque};
@@ -84,6 +86,8 @@ struct PendingOperation {
     request: Request,
     /// All steps of a multi-step request, of which `request` is the first; `None` for a single operation.
     steps: Option<Steps>,
+    /// The request's index among the workload's named ones, if it has a name.
+    named: Option<u8>,
     invoked: SimTime,
     endpoint: u16,
     probe: Option<Probe>,
@@ -310,6 +314,9 @@ impl Client {
             None if response.outcome.is_ok() => self.follow_if_asked(&waiting, &response.result, ctx),
             None => {}
         }
+        if waiting.named.is_some() {
+            self.report_finished(&waiting, response.outcome, self.work_of_one_row(&waiting.request), ctx);
+        }
         ctx.output(ClientEvent::Completed(self.answered(&waiting, &waiting.request, &response)));
         self.forget_old_tickets();
     }
@@ -434,18 +441,8 @@ impl Client {
 
     fn invoke<P: ClientHost>(&mut self, ctx: &mut Context<P>) {
         let hot_share = self.hot_shares.iter().copied().fold(0.0, f64::max);
-        if let Some(mut steps) = self.generator.next_steps(self.next_id(), hot_share) {
-            if steps.writes().next().is_some() && self.is_poisoned(ctx) {
-                let poisoned = |step: &Request| {
-                    if step.is_write() { Request { rows: MALFORMED_ROWS, ..*step } } else { *step }
-                };
-                steps.0 = steps.0.iter().map(poisoned).collect();
-            }
-            if steps.0.len() == 1 && steps.1.is_none() {
-                self.start(self.within_reach(steps.0[0]), None, (None, None), ctx)
-            } else {
-                self.start(steps.0[0], Some(steps), (None, None), ctx)
-            }
+        if let Some((number, expansion)) = self.generator.next_named(self.next_id(), hot_share) {
+            self.start_named(number, expansion, None, ctx);
         } else if let Some(mut request) = self.generator.next_arrival(self.next_id(), hot_share) {
             if self.settings.service.is_some() && request.is_write() {
                 request.after = ctx.monotonic().0;
@@ -465,6 +462,9 @@ impl Client {
     #[inline]
     fn within_reach(&self, request: Request) -> Request {
         let Some((data, kinds)) = &self.settings.reach else { return request };
+        if self.is_of_table(&request) {
+            return request;
+        }
         let kinds = self.settings.written.filter(|_| request.is_write()).unwrap_or(*kinds);
         let key = data.next_of(kinds, request.key, self.generator.keys().drawn() as u32);
         Request { key, end: if request.end == request.key { key } else { request.end }, ..request }
@@ -479,10 +479,15 @@ impl Client {
         ctx: &mut Context<P>,
     ) {
         let request = if steps.is_none() { self.as_event(request, ctx) } else { request };
-        let mut waiting = PendingOperation { steps, probe, follow, ..self.invoked(request, ctx) };
+        let waiting = PendingOperation { steps, probe, follow, ..self.invoked(request, ctx) };
+        self.send_new(waiting, ctx);
+    }
+
+    #[inline]
+    fn send_new<P: ClientHost>(&mut self, mut waiting: PendingOperation, ctx: &mut Context<P>) {
         // Only a service executes steps, and the write route leads to one.
         if waiting.steps.is_some() && self.route.is_to_nearest() {
-            waiting.endpoint = self.route.pick(request.key, true, ctx.monotonic());
+            waiting.endpoint = self.route.pick(waiting.request.key, true, ctx.monotonic());
         }
         if let Some(ticket) = self.admit(waiting, ctx) {
             self.send_first(ticket, ctx);
@@ -532,6 +537,7 @@ impl Client {
         PendingOperation {
             request,
             steps: None,
+            named: None,
             invoked,
             endpoint: 0,
             probe: None,
@@ -555,6 +561,7 @@ impl Client {
                 if let Some(follow) = waiting.follow {
                     self.poll_again(follow, ctx);
                 }
+                self.report_finished(&waiting, busy, Work::default(), ctx);
                 ctx.output(ClientEvent::Completed(self.ended(&waiting, busy)));
                 None
             }

@@ -3,7 +3,7 @@
 
 use super::call::{CallContext, Outcome, Refusal};
 use super::tools::Tool;
-use crate::command_line::{input, paths, scenarios, systems};
+use crate::command_line::{input, paths, query, scenarios, systems};
 use faultline::engine::SimTime;
 use faultline::scenario::design::{Design, draw};
 use faultline::scenario::document::{Step, at};
@@ -273,6 +273,32 @@ impl Tool for Paths {
     fn call(self, work: &mut CallContext) -> Outcome {
         let run = self.scenario.open(work)?;
         work.answer(paths::as_text(&run.scenario, None))
+    }
+}
+
+/// Explains one SQL or CQL statement without a run: the shards that it asks, its indexes, the rows that it examines, or why a
+/// ring refuses it.
+#[derive(Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Query {
+    /// CREATE TABLE and CREATE [GLOBAL] INDEX statements, with `SHARD KEY (…)`, and comments such as `-- 1M rows`.
+    tables: String,
+    statement: String,
+    #[serde(default)]
+    store: query::StoreKind,
+    /// 4 if left out.
+    shards: Option<u32>,
+}
+
+impl Tool for Query {
+    fn call(self, work: &mut CallContext) -> Outcome {
+        let shards = self.shards.unwrap_or(4);
+        if !(1..=query::SHARDS_MAX).contains(&shards) {
+            return Err(format!("shards: is {shards}; it must be from 1 to {}", query::SHARDS_MAX).into());
+        }
+        work.answer(
+            query::Answer::of(("tables", &self.tables), &self.statement, self.store, shards)?.as_json(),
+        )
     }
 }
 

@@ -27,7 +27,7 @@ const SCRIPT_LINES_MAX: usize = 160;
 const STRIDE_MS: u64 = 100;
 
 /// The metrics that every answer includes for a design, as (name, JSON pointer into its report).
-const FIGURES: [(&str, &str); 17] = [
+const FIGURES: [(&str, &str); 19] = [
     ("name", "/name"),
     ("operations", "/operations"),
     ("causes", "/causes"),
@@ -43,6 +43,8 @@ const FIGURES: [(&str, &str); 17] = [
     ("rate_limit_excess", "/rate_limit_excess"),
     ("cdn_hit_share", "/cdn_hit_share"),
     ("views", "/service/views"),
+    ("requests", "/requests"),
+    ("tables", "/tables"),
     ("usd_per_month", "/cost/usd_per_month"),
     ("bottleneck", "/forecast/first"),
 ];

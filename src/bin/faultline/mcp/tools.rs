@@ -24,6 +24,7 @@ const TOOLS: &[Entry] = &[
     entry::<designs::Make>("make_design"),
     entry::<designs::Import>("import_compose"),
     entry::<designs::Paths>("get_paths"),
+    entry::<designs::Query>("explain_query"),
     entry::<runs::Run>("run_scenario"),
     entry::<runs::PlayScript>("run_script"),
     entry::<search::FindBreak>("find_break"),

@@ -1,0 +1,95 @@
+//! Words for the messages and the results of SQL statements.
+
+use crate::values::Subject;
+use faultline_cluster::script::cargo::{Purpose, RowPayload};
+use faultline_cluster::script::{Answer, StatementResult};
+use faultline_measure::written::whole;
+use faultline_scenario::design::Design;
+use faultline_scenario::schema::Scenario;
+use faultline_scenario::tables::{declared, stores_of};
+use faultline_tables::schema::Table;
+use faultline_texts::text;
+use faultline_workload::operation::{OperationKind, Outcome};
+use faultline_workload::statements::RESULT_ROWS_MAX;
+
+/// Maximum number of a result's rows that are listed.
+const LISTED_MAX: usize = 12;
+
+/// Returns a query to begin with, or `None` unless every design has tables.
+pub fn first_statement(scenario: &Scenario) -> Option<String> {
+    let first_table =
+        |cluster| declared(&stores_of(&Design::of(cluster))).ok()?.schema.tables.into_iter().next();
+    let tables: Vec<Table> = scenario.clusters.iter().map(first_table).collect::<Option<_>>()?;
+    let table = tables.first()?;
+    let conditions =
+        Vec::from_iter(table.shard_key.iter().map(|column| format!("{} = 1", table.columns[*column].name)));
+    let filter =
+        if conditions.is_empty() { String::new() } else { format!(" WHERE {}", conditions.join(" AND ")) };
+    Some(format!("SELECT * FROM {}{filter} LIMIT 5", table.name))
+}
+
+impl Subject<'_> {
+    fn result_of(&self, answer: &Answer) -> Option<StatementResult> {
+        let mut results = self.runner.results().iter();
+        self.runner.statement_result(results.position(|result| result.answer.as_ref() == Some(answer))?)
+    }
+
+    /// Says in a few words what a statement returned or wrote. `None` for any other answer.
+    pub(crate) fn statement_summary(&self, answer: &Answer) -> Option<String> {
+        Some(match self.result_of(answer)? {
+            StatementResult::Rows { rows, .. } if rows.len() > RESULT_ROWS_MAX => {
+                text!("hand.statement.many-rows", most = whole(RESULT_ROWS_MAX as u64))
+            }
+            StatementResult::Rows { rows, .. } => text!("hand.statement.rows", count = rows.len()),
+            StatementResult::Written { rows, copies: 0 } => text!("hand.statement.written", count = rows),
+            StatementResult::Written { rows, copies } => {
+                text!("hand.statement.written-with", count = rows, copies)
+            }
+            _ => return None,
+        })
+    }
+
+    /// Returns the first rows that a query returned as aligned lines, each after a line break. Empty if there are none.
+    pub(crate) fn listed_rows(&self, answer: &Answer) -> String {
+        let Some(StatementResult::Rows { columns, rows }) = self.result_of(answer) else {
+            return String::new();
+        };
+        let cell = |value: &Option<i64>| value.map_or_else(|| "NULL".to_string(), |value| value.to_string());
+        let listed = rows.iter().take(LISTED_MAX).map(|row| Vec::from_iter(row.iter().map(cell)));
+        let lines = Vec::from_iter([columns].into_iter().filter(|_| !rows.is_empty()).chain(listed));
+        let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
+        let line = |cells: &Vec<String>| {
+            let cells = cells.iter().enumerate().map(|(column, cell)| format!("{cell:>0$}", width(column)));
+            format!("\n{}", Vec::from_iter(cells).join("  "))
+        };
+        lines.iter().map(line).collect::<String>() + if rows.len() > LISTED_MAX { "\n…" } else { "" }
+    }
+
+    /// Returns whether a message is a query, or the reply to one.
+    pub(crate) fn is_of_query(&self, payload: &RowPayload) -> bool {
+        matches!(
+            payload.purpose,
+            Purpose::Request(OperationKind::Select) | Purpose::Response(OperationKind::Select, Outcome::Ok)
+        ) && self.run.catalog().is_some_and(|catalog| catalog.row_of(payload.key).is_some())
+    }
+
+    /// Describes a query, or a reply about a table. `None` for any other message.
+    pub(crate) fn query_sent(&self, payload: &RowPayload, from: &str, to: &str) -> Option<String> {
+        let catalog = self.run.catalog()?;
+        let (segment, _) = catalog.row_of(payload.key)?;
+        let table = catalog.data.table(segment.table);
+        let (name, count) =
+            (segment.index.map_or(&table.name, |index| &table.indexes[index].name), payload.values.first());
+        Some(match (payload.purpose, count.and_then(|count| count.number)) {
+            (Purpose::Request(OperationKind::Select), _) => text!("hand.sent.query", from, to, table = name),
+            (Purpose::Response(OperationKind::Select, Outcome::Ok), Some(count)) => {
+                text!("hand.sent.rows", from, to, count)
+            }
+            (Purpose::Response(kind, Outcome::Ok), None) if !kind.is_write() && kind.is_of_rows() => {
+                text!("hand.sent.reply", from, to)
+            }
+            (Purpose::ReplicaReply { is_digest: false }, None) => text!("hand.sent.reply", from, to),
+            _ => return None,
+        })
+    }
+}

@@ -1,0 +1,86 @@
+//! The figures of each named request, and the reads of outdated index entries and copies.
+
+use crate::latency::Latencies;
+use faultline_check::copied_rows::CopiedRows;
+use faultline_engine::custody::Report;
+use faultline_engine::{SimDuration, SimTime};
+
+/// The finished requests of one name.
+#[derive(Clone)]
+#[non_exhaustive]
+pub struct RequestTally {
+    pub requests: u64,
+    pub failures: u64,
+    /// The latencies of the requests that succeeded. The sums below are over the same requests.
+    pub latencies: Latencies,
+    pub shard_queries: u64,
+    pub rows_examined: u64,
+    pub rows_written: u64,
+    /// How long each outdated index entry or copy that was read had been outdated.
+    pub outdated_for: Latencies,
+}
+
+impl Default for RequestTally {
+    fn default() -> RequestTally {
+        let (latencies, outdated_for) = (Latencies::with_digits(2), Latencies::of_delays());
+        RequestTally {
+            requests: 0,
+            failures: 0,
+            latencies,
+            shard_queries: 0,
+            rows_examined: 0,
+            rows_written: 0,
+            outdated_for,
+        }
+    }
+}
+
+#[derive(Clone, Default)]
+#[non_exhaustive]
+pub struct NamedRequests {
+    /// The tallies, in the order of the requests' names. Those of the last names are missing until one has finished.
+    pub tallies: Vec<RequestTally>,
+    pub copies: CopiedRows,
+}
+
+impl NamedRequests {
+    fn tally(&mut self, request: u8) -> &mut RequestTally {
+        let index = usize::from(request);
+        self.tallies.resize_with(self.tallies.len().max(index + 1), RequestTally::default);
+        &mut self.tallies[index]
+    }
+
+    pub fn observe(&mut self, report: &Report, now: SimTime) {
+        match *report {
+            Report::Finished {
+                request,
+                is_ok,
+                is_failure,
+                latency_ns,
+                shard_queries,
+                rows_written,
+                rows_examined,
+            } => {
+                let tally = self.tally(request);
+                tally.requests += 1;
+                tally.failures += u64::from(is_failure);
+                if is_ok {
+                    tally.latencies.record(SimDuration(latency_ns));
+                    tally.shard_queries += u64::from(shard_queries);
+                    tally.rows_written += u64::from(rows_written);
+                    tally.rows_examined = tally.rows_examined.saturating_add(rows_examined);
+                }
+            }
+            Report::Owes { source, source_key, by, key } => {
+                self.copies.owes((source, source_key), (by, key), now)
+            }
+            Report::Stored { write, version, .. } => self.copies.stored(write.id, version, now),
+            Report::ReadCopy { request, key, version, invoked_ns } => {
+                if let Some(age) = self.copies.outdated_for(key, version, SimTime(invoked_ns)) {
+                    self.tally(request).outdated_for.record(age);
+                }
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,302 @@
+//! *Tables*: a store's tables as text or as a form, and what each named request costs in each design.
+//!
+//! The dialog edits its own copy of the scenario, and plans it after every keystroke. It hands that copy to the board
+//! when typing pauses and the text is valid, or when a field loses the focus. [`store`] is its left side, with the
+//! [`form`]; [`requests`] compares the designs, and [`request`] shows the chosen one.
+
+mod form;
+mod request;
+mod requests;
+mod store;
+
+use crate::app::Message;
+use crate::dialog::Dialog;
+use crate::view::View;
+use faultline_board::tables::form::{TableEdit, edited, with_new_table};
+use faultline_board::tables::model::{DesignModel, StoreModel};
+use faultline_board::tables::{self, StoreId};
+use faultline_session::messages::Request;
+use faultline_session::request_figures::DesignRequests;
+use faultline_texts::text;
+use gloo::timers::callback::{Interval, Timeout};
+use serde_json::Value;
+use std::rc::Rc;
+use yew::prelude::*;
+
+/// How long typing has to pause until the run restarts with the new text, in ms.
+const PAUSE_MS: u32 = 900;
+/// How often the figures of the run are fetched, in ms.
+const REFRESH_MS: u32 = 500;
+
+#[derive(Properties, PartialEq, Clone)]
+pub struct TablesDialog {
+    /// The scenario as the board has it.
+    pub scenario: Rc<Value>,
+    /// The store that is shown first.
+    pub store: StoreId,
+    /// The figures and the monthly cost of each design. Empty while the run is not that of `scenario`.
+    pub figures: Vec<(DesignRequests, f64)>,
+    pub hues: Rc<Vec<u8>>,
+    /// Why the scenario does not run.
+    pub problem: Option<String>,
+    /// Whether requests may be added and removed. In challenges and interviews they are given.
+    pub owns_requests: bool,
+    /// Takes the changed scenario, with the index of the design that was edited.
+    pub change: Callback<(usize, Value)>,
+    pub close: Callback<()>,
+    pub send: Callback<Message>,
+}
+
+impl View for TablesDialog {
+    fn view(&self) -> Html {
+        html! { <Tables ..self.clone() /> }
+    }
+}
+
+enum Act {
+    ShowStore(StoreId),
+    ShowForm(bool),
+    /// Shows a request as the design with this index answers it.
+    Choose(usize, String),
+    TypeTables(String),
+    TypeStatements(String),
+    SetShards(String),
+    UseExample,
+    AddTable,
+    EditTable(usize, TableEdit),
+    AddRequest,
+    RenameRequest(String),
+    SetShare(String),
+    RemoveRequest,
+    /// Adds a design with the chosen request's cure of this index.
+    Cure(usize),
+    /// Hands the edits to the board.
+    Apply,
+    Close,
+}
+
+struct Tables {
+    act: Callback<Act>,
+    scenario: Rc<Value>,
+    /// The model of each design, with the design and the requests from which it was made.
+    models: Vec<([Value; 2], Rc<DesignModel>)>,
+    store: StoreId,
+    chosen: Option<String>,
+    shows_form: bool,
+    /// Whether the board lacks some edits.
+    is_edited: bool,
+    /// What the last action has added by itself, or with `true` why it was refused.
+    notice: Option<(String, bool)>,
+    pause: Option<Timeout>,
+    _refresh: Interval,
+}
+
+impl Component for Tables {
+    type Message = Act;
+    type Properties = TablesDialog;
+
+    fn create(context: &Context<Self>) -> Tables {
+        let (props, link) = (context.props(), context.link().clone());
+        let send = props.send.clone();
+        let refresh = move || {
+            let designs = link.get_component().map_or(0, |tables| tables.models.len());
+            (0..designs).for_each(|cluster| send.emit(Message::Query(Request::NamedRequests(cluster as u8))));
+        };
+        let mut tables = Tables {
+            act: context.link().callback(|act| act),
+            scenario: props.scenario.clone(),
+            models: Vec::new(),
+            store: props.store.clone(),
+            chosen: None,
+            shows_form: false,
+            is_edited: false,
+            notice: None,
+            pause: None,
+            _refresh: Interval::new(REFRESH_MS, refresh),
+        };
+        tables.plan();
+        tables
+    }
+
+    fn changed(&mut self, context: &Context<Self>, old: &TablesDialog) -> bool {
+        if !self.is_edited && !Rc::ptr_eq(&context.props().scenario, &old.scenario) {
+            self.scenario = context.props().scenario.clone();
+            self.plan();
+        }
+        true
+    }
+
+    fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
+        let props = context.props();
+        let (is_typed, is_closing) =
+            (matches!(act, Act::TypeTables(_) | Act::TypeStatements(_)), matches!(act, Act::Close));
+        if !matches!(act, Act::Apply) {
+            self.notice = None;
+        }
+        let mut scenario = (*self.scenario).clone();
+        match self.perform(act, &mut scenario, props.owns_requests) {
+            Ok(()) if scenario != *self.scenario => {
+                (self.scenario, self.is_edited) = (Rc::new(scenario), true)
+            }
+            Ok(()) => {}
+            Err(why) => self.notice = Some((why, true)),
+        }
+        self.plan();
+        self.pause = None;
+        if !is_typed {
+            self.apply(props);
+        } else if self.model().is_valid() {
+            let act = self.act.clone();
+            self.pause = Some(Timeout::new(PAUSE_MS, move || act.emit(Act::Apply)));
+        }
+        if is_closing {
+            props.close.emit(());
+        }
+        true
+    }
+
+    fn view(&self, context: &Context<Self>) -> Html {
+        let props = context.props();
+        let problem = props
+            .problem
+            .as_ref()
+            .filter(|_| !self.is_edited && self.models.iter().all(|(_, model)| model.is_valid()));
+        html! {
+            <Dialog title={text!("tables.title")} class="tables" on_close={self.act.reform(|()| Act::Close)}>
+                { self.store_side(props) }
+                <div class="tables-requests">
+                    if let Some((words, is_refusal)) = self.notice.clone().or(problem.map(|problem| (problem.clone(), true))) {
+                        <p class={classes!("tables-notice", is_refusal.then_some("refused"))} role={if is_refusal { "alert" } else { "status" }}>{ words }</p>
+                    }
+                    { self.comparison(props) }
+                    { self.chosen_request(props) }
+                </div>
+            </Dialog>
+        }
+    }
+}
+
+impl Tables {
+    fn model(&self) -> &DesignModel {
+        &self.models[self.store.cluster].1
+    }
+
+    /// Returns the store that is shown, with its index in the model. `None` if the design has no database or ring.
+    fn shown_store(&self) -> Option<(usize, &StoreModel)> {
+        self.model().stores.iter().enumerate().find(|(_, store)| store.key == self.store.key)
+    }
+
+    /// Plans the designs that have changed, and keeps the selection within what exists.
+    fn plan(&mut self) {
+        let (scenario, old) = (&*self.scenario, std::mem::take(&mut self.models));
+        for cluster in 0..scenario["clusters"].as_array().map_or(0, Vec::len).max(1) {
+            let inputs = [scenario["clusters"][cluster].clone(), scenario["workload"]["requests"].clone()];
+            let known = old.iter().find(|(own, _)| *own == inputs).map(|(_, model)| model.clone());
+            self.models.push((inputs, known.unwrap_or_else(|| Rc::new(DesignModel::of(scenario, cluster)))));
+        }
+        self.store.cluster = self.store.cluster.min(self.models.len() - 1);
+        let model = self.models[self.store.cluster].1.clone();
+        if self.shown_store().is_none() {
+            let first = model.stores.iter().min_by_key(|store| store.text.is_empty());
+            self.store.key = first.map(|store| store.key.clone()).unwrap_or_default();
+        }
+        if self.chosen.as_ref().is_none_or(|name| model.request(name).is_none()) {
+            let is_cheap = |request: &&_| model.summary(request).is_none_or(|summary| !summary.is_costly);
+            self.chosen = model.requests.iter().min_by_key(is_cheap).map(|request| request.name.clone());
+        }
+    }
+
+    fn apply(&mut self, props: &TablesDialog) {
+        if !std::mem::take(&mut self.is_edited) {
+            return;
+        }
+        let mut scenario = (*self.scenario).clone();
+        let added = Vec::from_iter(
+            (0..self.models.len()).flat_map(|cluster| tables::add_missing_parts(&mut scenario, cluster)),
+        );
+        if !added.is_empty() {
+            self.notice = Some((added.join(" "), false));
+        }
+        props.change.emit((self.store.cluster, scenario));
+    }
+
+    fn perform(&mut self, act: Act, scenario: &mut Value, owns_requests: bool) -> Result<(), String> {
+        let (model, name) =
+            (self.models[self.store.cluster].1.clone(), self.chosen.clone().unwrap_or_default());
+        match act {
+            Act::ShowStore(store) => self.store = store,
+            Act::ShowForm(shows_form) => self.shows_form = shows_form,
+            Act::Choose(cluster, name) => (self.store.cluster, self.chosen) = (cluster, Some(name)),
+            Act::TypeTables(text) => tables::set_tables(scenario, &self.store, &text),
+            Act::TypeStatements(text) => {
+                tables::set_statements(
+                    scenario,
+                    &self.store,
+                    (&name, std::slice::from_ref(&text)),
+                    owns_requests,
+                );
+                if owns_requests {
+                    tables::match_plain_step(scenario, &name, &text);
+                }
+            }
+            Act::SetShards(typed) => tables::set_shards(scenario, &self.store, &typed)?,
+            Act::UseExample => {
+                let example = self.shown_store().map_or("", |(_, store)| store::example(store.store));
+                tables::set_tables(scenario, &self.store, example);
+            }
+            Act::AddTable => {
+                if let Some((data, (part, store))) = model.data().zip(self.shown_store()) {
+                    tables::set_tables(
+                        scenario,
+                        &self.store,
+                        &with_new_table(&data.schema, part, store.store),
+                    );
+                }
+            }
+            Act::EditTable(table, edit) => {
+                let Some(data) = model.data() else { return Ok(()) };
+                tables::set_tables(scenario, &self.store, &edited(&data.schema, table, edit)?);
+                DesignModel::of(scenario, self.store.cluster).tables.map_err(|(_, error)| error.message)?;
+            }
+            Act::AddRequest => {
+                self.chosen = Some(
+                    tables::add_request(scenario, &self.store).ok_or(text!("tables.request-needs-table"))?,
+                );
+            }
+            Act::RenameRequest(typed) => self.chosen = Some(tables::rename_request(scenario, &name, &typed)?),
+            Act::SetShare(typed) => tables::set_share(scenario, &name, &typed)?,
+            Act::RemoveRequest => tables::remove_request(scenario, &name),
+            Act::Cure(index) => {
+                let cures = model.request(&name).map(|request| model.cures(request)).unwrap_or_default();
+                let Some(cure) = cures.get(index) else { return Ok(()) };
+                if model.is_valid() {
+                    self.store = tables::add_cured_design(scenario, self.store.cluster, &name, cure)?;
+                } else {
+                    // A design that cannot run is nothing to compare with.
+                    self.store.key.clone_from(&model.stores[cure.part].key);
+                    tables::apply_cure(scenario, &self.store, &name, cure);
+                }
+            }
+            Act::Apply | Act::Close => {}
+        }
+        Ok(())
+    }
+
+    /// Renders a field for SQL, which is planned as it is typed.
+    fn sql_field(
+        &self,
+        (id, label): (&'static str, String),
+        text: String,
+        is_wrong: bool,
+        act: fn(String) -> Act,
+    ) -> Html {
+        let rows = text.lines().count().clamp(2, 30).to_string();
+        let oninput = self.act.reform(move |event: InputEvent| {
+            act(event.target_unchecked_into::<web_sys::HtmlTextAreaElement>().value())
+        });
+        html! {
+            <textarea {id} lang="en" spellcheck="false" autocapitalize="off" aria-label={label} aria-invalid={is_wrong.then_some("true")}
+                {rows} value={text} {oninput} onchange={self.act.reform(|_| Act::Apply)} />
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! Each cure gives tables and statements that can be planned, and removes the cost that it is offered for.
+
+use crate::{data, explained};
+use faultline_query::cures::{CureKind, cures};
+use faultline_query::trial::Cost;
+use faultline_tables::schema::Store;
+
+const TABLES: &str = "
+CREATE TABLE channels (id INT PRIMARY KEY, name TEXT); -- 100 rows
+CREATE TABLE videos ( -- 4000 rows
+  id INT PRIMARY KEY,
+  channel_id INT REFERENCES channels,
+  slug TEXT, -- 4000 values
+  published INT
+);";
+
+/// Returns the kinds of the cures for a statement, each with the statement's cost afterwards.
+fn cured(store: Store, statement: &str) -> Vec<(CureKind, Cost)> {
+    let cost = |cure: faultline_query::cures::Cure| {
+        let statement = cure.statements.map_or_else(|| statement.to_string(), |mut all| all.remove(0));
+        (
+            cure.kind,
+            explained(&data(&cure.tables, store), &statement)
+                .unwrap_or_else(|error| panic!("{statement}: {error}"))
+                .cost,
+        )
+    };
+    cures(&data(TABLES, store), &[statement.to_string()]).into_iter().map(cost).collect()
+}
+
+#[test]
+fn a_scatter_that_scans_is_offered_an_index_a_shard_key_and_a_global_index() {
+    let found = cured(Store::HashShards, "SELECT * FROM videos WHERE slug = ?");
+    let [(CureKind::Index, index), (CureKind::ShardKey, key), (CureKind::GlobalIndex, global)] = found[..]
+    else {
+        panic!("{found:?}")
+    };
+    assert_eq!((index.shards, index.rows_examined), (4.0, 1.0));
+    assert!(key.shards == 1.0 && key.rows_examined < 1_200.0, "{key:?}");
+    assert!(global.shards <= 2.0 && global.rows_examined == 2.0, "{global:?}");
+}
+
+#[test]
+fn a_lookup_across_shards_is_offered_a_copied_column() {
+    let found = cured(
+        Store::HashShards,
+        "SELECT slug, c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.id = ?",
+    );
+    assert!(matches!(found[..], [(CureKind::CopiedColumn, Cost { queries: 1.0, .. })]), "{found:?}");
+}
+
+#[test]
+fn a_query_that_a_ring_refuses_is_offered_its_own_table() {
+    let found =
+        cured(Store::Ring, "SELECT slug FROM videos WHERE channel_id = ? ORDER BY published DESC LIMIT 5");
+    assert!(
+        matches!(found[..], [(CureKind::QueryTable, Cost { shards: 1.0, rows_examined: 5.0, .. })]),
+        "{found:?}"
+    );
+}
+
+#[test]
+fn a_read_by_the_primary_key_needs_no_cure() {
+    for store in [Store::HashShards, Store::Ring] {
+        assert_eq!(cured(store, "SELECT * FROM videos WHERE id = ?"), []);
+    }
+}

@@ -1,0 +1,135 @@
+//! What plans say, and how a scale changes it. `tests/program/query.rs` compares them with real systems.
+
+use crate::{data, explained};
+use faultline_query::{ErrorKind, read_tables};
+use faultline_tables::data::{Data, Scale};
+use faultline_tables::schema::Store;
+
+const VIDEOS: &str = "
+CREATE TABLE channels (id INT PRIMARY KEY, name TEXT); -- 2000 rows
+CREATE TABLE videos ( -- 40k rows
+  id INT PRIMARY KEY,
+  channel_id INT REFERENCES channels,
+  kind INT, -- 10 values
+  channel_name TEXT -- copy of channels.name
+);
+CREATE INDEX by_channel ON videos (channel_id);";
+
+#[test]
+fn a_scale_keeps_the_rows_that_statements_examine_and_write() {
+    let full = Data::new(read_tables(VIDEOS, Store::HashShards).unwrap().schema, Scale::FULL);
+    let scaled = data(VIDEOS, Store::HashShards);
+    assert_eq!(scaled.scale, Scale(10));
+    for (statement, examined, written) in [
+        ("SELECT * FROM videos WHERE id = ?", 1.0, 0.0),
+        ("SELECT * FROM videos WHERE kind = ?", 40_000.0, 0.0),
+        ("SELECT * FROM videos WHERE channel_id = ?", 20.0, 0.0),
+        ("SELECT * FROM videos WHERE id BETWEEN 1001 AND 1400", 400.0, 0.0),
+        ("SELECT * FROM videos ORDER BY id DESC LIMIT 5", 20.0, 0.0),
+        ("SELECT c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.id = ?", 2.0, 0.0),
+        ("UPDATE channels SET name = ? WHERE id = ?", 21.0, 21.0),
+    ] {
+        for data in [&full, &scaled] {
+            let cost = explained(data, statement).unwrap().cost;
+            let is_near = |found: f64, wanted: f64| (found - wanted).abs() <= 0.02 * wanted;
+            assert!(
+                is_near(cost.rows_examined, examined) && is_near(cost.rows_written, written),
+                "{statement}: {cost:?} at {:?}",
+                data.scale
+            );
+        }
+    }
+}
+
+#[test]
+fn range_shards_narrow_a_range_of_the_shard_key_and_hash_shards_do_not() {
+    let reach = |store: Store| {
+        explained(&data(VIDEOS, store), "SELECT * FROM videos WHERE id < 900").unwrap().routes[0].reach
+    };
+    assert_eq!([reach(Store::RangeShards), reach(Store::HashShards)], ["some", "every"]);
+}
+
+#[test]
+fn a_limit_reaches_the_first_table_only_if_the_join_drops_no_row() {
+    let data = data(VIDEOS, Store::HashShards);
+    let join = "SELECT c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.channel_id = 7";
+    assert_eq!(explained(&data, &format!("{join} ORDER BY v.id LIMIT 2")).unwrap().cost.queries, 3.0);
+    assert!(explained(&data, &format!("{join} ORDER BY c.name LIMIT 2")).unwrap().cost.queries > 15.0);
+}
+
+#[test]
+fn what_is_not_supported_is_told_apart_from_what_a_store_refuses() {
+    for (store, statement, kind, right) in [
+        (
+            Store::HashShards,
+            "SELECT * FROM videos WHERE id = 1 OR id = 2",
+            ErrorKind::Invalid,
+            "`OR` is not supported",
+        ),
+        (
+            Store::HashShards,
+            "SELECT * FROM videos LEFT JOIN channels ON 1 = 1",
+            ErrorKind::Invalid,
+            "Write JOIN",
+        ),
+        (Store::HashShards, "SELECT id FROM videos, channels", ErrorKind::Invalid, "`videos.id`"),
+        (Store::HashShards, "UPDATE videos SET id = 2 WHERE id = 1", ErrorKind::Refused, "another shard"),
+        (Store::Ring, "SELECT * FROM videos WHERE kind = 2", ErrorKind::NeedsFiltering, "`kind`"),
+        (
+            Store::Ring,
+            "SELECT v.id FROM videos v JOIN channels c ON c.id = v.channel_id",
+            ErrorKind::Refused,
+            "cannot join",
+        ),
+        (Store::Ring, "UPDATE videos SET kind = kind + 1 WHERE id = 1", ErrorKind::Refused, "`counter`"),
+    ] {
+        let error = explained(&data(VIDEOS, store), statement).unwrap_err();
+        assert!(error.kind == kind && error.message.contains(right), "{statement}: {error:?}");
+    }
+}
+
+const POSTS: &str = "
+CREATE TABLE follows (reader INT, author INT); -- 2000 rows
+CREATE TABLE posts ( -- 10M rows
+  id INT PRIMARY KEY,
+  author_id INT, -- 200 values
+  uri TEXT,
+  state INT,
+  is_local BOOLEAN
+);
+CREATE UNIQUE INDEX ON posts (uri) WHERE (uri IS NOT NULL);";
+
+fn scaled(store: faultline_tables::schema::Store) -> faultline_tables::data::Data {
+    let schema = faultline_query::read_tables(POSTS, store).unwrap().schema;
+    faultline_tables::data::Data::new(schema, faultline_tables::data::Scale(1_000))
+}
+
+#[test]
+fn scaled_tables_give_the_costs_of_the_declared_ones() {
+    use faultline_query::trial::{Shards, mean_costs};
+    let data = scaled(faultline_tables::schema::Store::Unsharded);
+    let cost = |statement: &str| {
+        mean_costs(&data, &faultline_query::plan_request(&data, &[statement]).unwrap(), &|_| Shards::even(1))
+            .1
+    };
+    assert_eq!(cost("SELECT id FROM posts WHERE is_local = 7 LIMIT 20").rows_examined, 1e7);
+    assert_eq!(cost("SELECT id FROM posts WHERE uri = ?").rows_returned, 1.0);
+    assert_eq!(
+        cost("SELECT p.id FROM follows f JOIN posts p ON p.id = f.author WHERE f.reader = ?").queries,
+        1.0
+    );
+    let literal = faultline_query::plan_literally(&data, &["SELECT id FROM posts WHERE id = 25000"]).unwrap();
+    assert_eq!(mean_costs(&data, &literal, &|_| Shards::even(1)).1.rows_returned, 0.0);
+}
+
+#[test]
+fn a_key_is_offered_as_a_shard_key_before_other_columns_and_a_flag_never() {
+    let data = scaled(faultline_tables::schema::Store::HashShards);
+    let keys = |condition: &str| {
+        let cures =
+            faultline_query::cures::cures(&data, &[format!("SELECT id FROM posts WHERE {condition}")]);
+        Vec::from_iter(cures.into_iter().map(|cure| cure.title).filter(|title| title.starts_with("Shard")))
+    };
+    assert_eq!(keys("author_id = ? AND state IN (1, 2)"), ["Shard posts by author_id"]);
+    assert_eq!(keys("is_local = 1"), [""; 0]);
+}

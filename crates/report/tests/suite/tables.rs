@@ -1,0 +1,355 @@
+//! What tables, keys and statements do in runs: under faults, on the bill, and for the checkers.
+
+use faultline_report::run_report::RunReport;
+use faultline_test_runs::{run, scenario};
+use serde_json::{Value, json};
+
+const VIDEOS: &str = "
+CREATE TABLE channels (id INT PRIMARY KEY, name TEXT); -- 40 rows
+CREATE TABLE videos ( -- 400 rows
+  id INT PRIMARY KEY,
+  channel_id INT REFERENCES channels,
+  title TEXT, -- 400 values
+  channel_name TEXT -- copy of channels.name
+);";
+const BY_ID: &str = "SELECT title FROM videos WHERE id = ?";
+const BY_TITLE: &str = "SELECT id FROM videos WHERE title = ?";
+
+fn database(tables: &str) -> Value {
+    json!({"database": {"hash_shards": 4, "replicas": 0, "query_proxies": 1, "tables": tables}})
+}
+
+/// Returns a scenario with a service before one store. Each request is a name and statements with `;` between them.
+fn file(store: Value, requests: &[(&str, &str)], faults: Value) -> Value {
+    let requests =
+        Value::from_iter(requests.iter().map(|(name, statements)| (*name, json!({"steps": [statements]}))));
+    json!({
+        "version": 1, "name": "tables", "title": "Tables", "duration_ms": 3_000, "faults": faults,
+        "workload": {"rate_per_s": 100, "keys": 10, "timeout_ms": 300, "requests": requests},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "app": {"service": {"pool_size": 50}}, "db": store}, "wires": [["people", "app"], ["app", "db"]]}}],
+    })
+}
+
+fn report(file: &Value) -> Value {
+    let session = run(scenario(file));
+    json!(RunReport::of(&session, None, None).detailed(&session))["clusters"][0].clone()
+}
+
+fn number(report: &Value, pointer: &str) -> f64 {
+    report
+        .pointer(pointer)
+        .and_then(Value::as_f64)
+        .unwrap_or_else(|| panic!("no {pointer} in {}", report["requests"]))
+}
+
+pub fn part(run: &faultline_cluster::run::ClusterRun, key: &str) -> usize {
+    run.blueprint().design.parts.iter().position(|part| part.key == key).unwrap()
+}
+
+fn on_node(at_ms: u32, kind: &str, node: &str) -> Value {
+    json!({"at_ms": at_ms, "do": {kind: {"nodes": {"nodes": [node]}}}})
+}
+
+#[test]
+fn a_scatter_fails_when_any_shard_is_down_and_a_lookup_only_on_that_shard() {
+    let report = report(&file(
+        database(VIDEOS),
+        &[("one", BY_ID), ("all", BY_TITLE)],
+        json!([on_node(0, "kill", "db-mysql-2-1")]),
+    ));
+    let failed = |name: &str| {
+        number(&report, &format!("/requests/{name}/failures"))
+            / number(&report, &format!("/requests/{name}/requests"))
+    };
+    assert!(failed("all") == 1.0 && (0.1..0.4).contains(&failed("one")), "{}", report["requests"]);
+}
+
+#[test]
+fn a_scatter_is_as_slow_as_the_slowest_shard() {
+    let slow = json!([{"at_ms": 0, "do": {"delay": {"from": {"nodes": ["db-mysql-2-1"]}, "extra": {"constant_ms": 50}}}}]);
+    let report = report(&file(database(VIDEOS), &[("one", BY_ID), ("all", BY_TITLE)], slow));
+    assert!(
+        number(&report, "/requests/all/latency_ms/p50") > 50.0
+            && number(&report, "/requests/one/latency_ms/p50") < 10.0
+    );
+}
+
+#[test]
+fn an_index_spares_the_scan_and_costs_time_in_writes_and_money() {
+    let tables = VIDEOS.replace("400 rows", "10B rows").replace("400 values", "10B values");
+    let indexed = tables.clone() + "CREATE INDEX ON videos (title); CREATE INDEX ON videos (channel_id);";
+    let of = |tables: &str, request: &str| {
+        let mut store = database(tables);
+        store["database"]["write_service"] = json!({"constant_ms": 4});
+        report(&file(store, &[("it", request)], json!([])))
+    };
+    assert_eq!(number(&of(&tables, BY_TITLE), "/operations/ok"), 0.0);
+    assert_eq!(number(&of(&indexed, BY_TITLE), "/requests/it/rows_examined"), 1.0);
+    let [plain, indexed] =
+        [&tables, &indexed].map(|tables| of(tables, "INSERT INTO videos (id, title) VALUES (?, ?)"));
+    let added_ms =
+        number(&indexed, "/requests/it/latency_ms/p50") - number(&plain, "/requests/it/latency_ms/p50");
+    assert!((1.5..2.5).contains(&added_ms), "{added_ms}");
+    assert!(number(&indexed, "/tables/stored_gb") > 1.5 * number(&plain, "/tables/stored_gb"));
+    assert!(number(&indexed, "/cost/usd_per_month") > number(&plain, "/cost/usd_per_month") + 1.0);
+    assert_eq!(plain["tables"]["scale"], 500_000);
+}
+
+#[test]
+fn a_join_is_one_query_within_a_shard_and_one_for_each_row_across_shards() {
+    let join = "SELECT c.name FROM channels c JOIN videos v ON v.channel_id = c.id WHERE c.id = ?";
+    let lookups = "SELECT c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.id IN (1, 2, 3, 4, 5, 6, 7, 8)";
+    let queries = |tables: &str, statement: &str| {
+        number(
+            &report(&file(database(tables), &[("it", statement)], json!([]))),
+            "/requests/it/shard_queries",
+        )
+    };
+    assert_eq!(queries(&VIDEOS.replace("title TEXT,", "SHARD KEY (channel_id), title TEXT,"), join), 1.0);
+    assert_eq!(queries(VIDEOS, join), 1.0 + 4.0);
+    assert!(queries(VIDEOS, lookups) >= 1.0 + 8.0);
+}
+
+#[test]
+fn a_skewed_shard_key_makes_a_hot_shard() {
+    let spread = |remark: &str| {
+        let tables = format!(
+            "CREATE TABLE m ( -- 4000 rows\n room INT, -- 40 values{remark}\n id INT, PRIMARY KEY (room, id), SHARD KEY (room));"
+        );
+        let session = run(scenario(&file(
+            database(&tables),
+            &[("it", "SELECT COUNT(*) FROM m WHERE room = ?")],
+            json!([]),
+        )));
+        let run = &session.clusters()[0];
+        let map = run.shard_map(part(run, "db")).unwrap();
+        let busy = Vec::from_iter(
+            map.shards.iter().map(|shard| run.world().body(shard.primary).machine().busy_time().0 as f64),
+        );
+        busy.iter().copied().fold(0.0, f64::max) / busy.iter().sum::<f64>()
+    };
+    assert!(spread(", skewed") > 1.4 * spread(""), "{} against {}", spread(", skewed"), spread(""));
+}
+
+#[test]
+fn the_rows_of_a_query_are_checked_for_staleness_and_totals_count_as_unchecked() {
+    let mut store = database(VIDEOS);
+    (store["database"]["replicas"], store["database"]["reads"]) = (1.into(), "replica".into());
+    let lag = json!([{"at_ms": 0, "do": {"delay": {"from": {"nodes": ["db-mysql-1-1"]}, "to": {"nodes": ["db-mysql-1-2"]}, "extra": {"constant_ms": 900}}}}]);
+    let of = |query: &str, faults: &Value| {
+        report(&file(
+            store.clone(),
+            &[("read", query), ("write", "UPDATE videos SET title = ? WHERE id = ?")],
+            faults.clone(),
+        ))
+    };
+    let list = "SELECT title FROM videos WHERE channel_id = ?";
+    assert!(number(&of(list, &lag), "/stale_reads") > 20.0);
+    assert!(number(&of(list, &json!([])), "/stale_reads") < 3.0);
+    let totals = of("SELECT COUNT(*) FROM videos WHERE channel_id = ?", &lag);
+    assert_eq!(number(&totals, "/unchecked_operations"), number(&totals, "/requests/read/latency_ms/count"));
+}
+
+#[test]
+fn a_crash_between_a_row_and_its_copies_leaves_them_wrong_unless_the_write_is_atomic() {
+    let rename = "UPDATE channels SET name = ? WHERE id = ?";
+    let mut two_phase = database(VIDEOS);
+    two_phase["database"]["transactions"] = json!({"across_shards": "two_phase"});
+    let ring = json!({"ring": {"tables": VIDEOS}});
+    // From the crash on, nothing is renamed any more, so that no later request repairs a copy.
+    let wrong = |store: &Value, rename: &str, crashes: bool| {
+        let stop = json!({"at_ms": 1_500, "do": {"load_spike": {"factor": 0.0001}}});
+        let slow = json!({"at_ms": 0, "do": {"delay": {"from": {"parts": ["db"]}, "to": {"parts": ["app"]}, "extra": {"constant_ms": 30}}}});
+        let faults = Vec::from_iter(
+            [slow, stop].into_iter().chain(crashes.then(|| on_node(1_500, "kill", "app-service-1"))),
+        );
+        let mut file = file(
+            store.clone(),
+            &[("rename", rename), ("watch", "SELECT channel_name FROM videos WHERE id = ?")],
+            json!(faults),
+        );
+        (file["duration_ms"], file["workload"]["timeout_ms"], file["workload"]["rate_per_s"]) =
+            (12_000.into(), 2_000.into(), 60.into());
+        file["clusters"][0]["design"]["parts"]["app"]["service"]["nodes"] = 1.into();
+        let report = report(&file);
+        (number(&report, "/tables/wrong_copies"), number(&report, "/requests/watch/stale_copy_reads"))
+    };
+    for store in [&two_phase, &ring] {
+        let (left_wrong, stale_meanwhile) = wrong(store, rename, false);
+        assert!(left_wrong == 0.0 && stale_meanwhile > 0.0, "{store}: {left_wrong}, {stale_meanwhile}");
+        assert!(wrong(store, rename, true).0 >= 10.0, "{store}");
+        assert_eq!(wrong(store, &format!("BEGIN; {rename}; COMMIT"), true).0, 0.0, "{store}");
+    }
+}
+
+#[test]
+fn deleted_rows_are_not_returned_and_do_not_shorten_a_limited_result() {
+    let tables = "CREATE TABLE m ( -- 30 rows\n room INT, -- 1 values\n id INT, PRIMARY KEY (room, id), SHARD KEY (room));";
+    let requests = [
+        ("delete", "DELETE FROM m WHERE room = 1 AND id <= 10"),
+        ("read", "SELECT id FROM m WHERE room = 1 LIMIT 5"),
+    ];
+    for store in
+        [database(tables), json!({"ring": {"tables": tables, "read_level": "all", "write_level": "all"}})]
+    {
+        let report = report(&file(store, &requests, json!([])));
+        assert!(number(&report, "/requests/read/rows_examined") > 14.0, "{}", report["requests"]);
+        assert_eq!(
+            (number(&report, "/stale_reads"), number(&report, "/lost_acknowledged_writes")),
+            (0.0, 0.0)
+        );
+    }
+}
+
+#[test]
+fn tables_that_no_request_uses_change_no_trace() {
+    let hash = |tables: &str| {
+        let mut file = file(database(tables), &[], json!([]));
+        file["workload"].as_object_mut().unwrap().remove("requests");
+        report(&file)["trace_hash"].clone()
+    };
+    assert_eq!(hash(VIDEOS), hash(""));
+}
+
+#[test]
+fn each_table_goes_to_its_own_store_and_plain_steps_are_reported_by_name() {
+    let mut file = file(
+        database("CREATE TABLE a (id INT PRIMARY KEY); -- 50 rows"),
+        &[("both", "SELECT * FROM a WHERE id = ?; INSERT INTO b (id) VALUES (?)"), ("plain", "read")],
+        json!([]),
+    );
+    let design = &mut file["clusters"][0]["design"];
+    design["parts"]["ring"] = json!({"ring": {"tables": "CREATE TABLE b (id INT PRIMARY KEY); -- 50 rows"}});
+    design["wires"] = json!([["people", "app"], {"from": "app", "to": "db", "data": ["a"]}, {"from": "app", "to": "ring", "data": ["b"]}]);
+    (file["workload"]["data"], file["workload"]["requests"]["plain"]["steps"]) =
+        (json!({"a": {}, "b": {}}), json!(["read a"]));
+    file["faults"] = json!([{"at_ms": 1_500, "do": {"kill": {"nodes": {"parts": ["ring"]}}}}]);
+    let report = report(&file);
+    assert!(
+        number(&report, "/requests/both/failures") > 50.0
+            && number(&report, "/requests/both/latency_ms/count") > 50.0
+    );
+    assert!(
+        number(&report, "/requests/plain/failures") == 0.0
+            && report["requests"]["plain"].get("rows_examined").is_none()
+    );
+}
+
+#[test]
+fn a_design_that_cannot_run_a_statement_is_refused_with_the_remedy() {
+    let refusal = |file: Value| faultline_scenario::parse(&file.to_string()).unwrap_err().to_string();
+    let with = |store: Value, statement: &str| file(store, &[("it", statement)], json!([]));
+    let mut direct = with(database(VIDEOS), "UPDATE channels SET name = ? WHERE id = ?");
+    direct["clusters"][0]["design"] =
+        json!({"parts": {"people": {"users": {}}, "db": database(VIDEOS)}, "wires": [["people", "db"]]});
+    let mut behind = with(database(VIDEOS), "UPDATE videos SET title = title + 1 WHERE id = ?");
+    let design = &mut behind["clusters"][0]["design"];
+    design["parts"]["cache"] = json!({"cache": {}});
+    design["wires"] = json!([["people", "app"], ["app", "db"], ["app", "cache"], ["cache", "db"]]);
+    for (file, remedy) in [
+        (with(database(""), BY_ID), "Declare them in the store's `tables`"),
+        (
+            with(database("CREATE TABLE t (\n id\n);"), BY_ID),
+            "database.tables: has an error in line 3: Expected a type",
+        ),
+        (
+            with(database(VIDEOS), "SELECT nme FROM channels"),
+            "requests.it.steps[0]: cannot run: The table `channels` has no column `nme`",
+        ),
+        (with(json!({"database": {"hash_shards": 2, "tables": VIDEOS}}), BY_TITLE), "needs a query proxy"),
+        (with(json!({"ring": {"tables": VIDEOS}}), BY_TITLE), "only with ALLOW FILTERING"),
+        (direct, "Put a service between"),
+        (
+            with(database("CREATE REFERENCE TABLE r (id INT PRIMARY KEY);"), "DELETE FROM r WHERE id = 1"),
+            "an ordinary table",
+        ),
+        (behind, "Let the service write to the store"),
+    ] {
+        let refusal = refusal(file);
+        assert!(refusal.contains(remedy), "{refusal}");
+    }
+}
+
+fn mechanisms(file: &Value) -> String {
+    report(file)["explanations"].to_string()
+}
+
+#[test]
+fn explanations_name_a_scan_and_a_skewed_key_only_where_they_cause_the_overload() {
+    let large = VIDEOS.replace("400 rows", "50M rows").replace("400 values", "50M values");
+    assert!(mechanisms(&file(database(&large), &[("search", BY_TITLE)], json!([]))).contains("table_scan"));
+    let counted = |remark: &str| {
+        let tables = format!(
+            "CREATE TABLE m ( -- 2M rows\n room INT, -- 1000 values{remark}\n id INT, PRIMARY KEY (room, id), SHARD KEY (room));"
+        );
+        mechanisms(&file(database(&tables), &[("count", "SELECT COUNT(*) FROM m WHERE room = ?")], json!([])))
+    };
+    assert!(
+        counted(", skewed").contains("hot_partition") && !counted(", skewed").contains("table_scan"),
+        "{}",
+        counted(", skewed")
+    );
+    assert!(!counted("").contains("hot_partition"));
+}
+
+#[test]
+fn copies_that_a_crash_leaves_wrong_never_keep_the_promise_that_stores_agree() {
+    let with_kill = |at_ms: Option<u32>| {
+        let slow =
+            json!({"at_ms": 0, "do": {"delay": {"from": {"parts": ["app"]}, "extra": {"constant_ms": 40}}}});
+        let faults = Vec::from_iter(
+            [slow].into_iter().chain(at_ms.map(|at_ms| on_node(at_ms, "kill", "app-service-1"))),
+        );
+        let tables = VIDEOS.replace("40 rows", "1000 rows").replace("400 rows", "3000 rows");
+        let mut file = file(
+            database(&tables),
+            &[("rename", "UPDATE channels SET name = ? WHERE id = ?")],
+            json!(faults),
+        );
+        file["clusters"][0]["design"]["parts"]["app"]["service"]["nodes"] = 1.into();
+        file["checks"] = json!({"promises": ["stores-agree"]});
+        let session = run(scenario(&file));
+        json!(RunReport::of(&session, None, None).detailed(&session))
+    };
+    let reports = [None, Some(1_500), Some(2_990)].map(with_kill);
+    assert_eq!(
+        reports.each_ref().map(|report| &report["checks"][0]["verdict"]),
+        ["kept", "broken", "undecided"]
+    );
+    assert!(reports[1]["clusters"][0]["explanations"].to_string().contains("dual_write"));
+}
+
+#[test]
+fn transactions_on_rows_that_were_never_written_lock_no_gaps() {
+    let tables = VIDEOS.replace("40 rows", "2000 rows").replace("400 rows", "8000 rows");
+    let rename = "BEGIN; UPDATE channels SET name = ? WHERE id = ?; COMMIT";
+    assert_eq!(
+        number(&report(&file(database(&tables), &[("it", rename)], json!([]))), "/requests/it/failures"),
+        0.0
+    );
+}
+
+#[test]
+fn totals_leave_a_promise_of_fresh_reads_undecided() {
+    let verdict = |query: &str| {
+        let mut file = file(
+            database(VIDEOS),
+            &[("read", query), ("write", "UPDATE videos SET title = ? WHERE id = ?")],
+            json!([]),
+        );
+        file["checks"] = json!({"promises": ["never-older-than:100ms"]});
+        let session = run(scenario(&file));
+        json!(RunReport::of(&session, None, None).detailed(&session))["checks"][0]["verdict"].clone()
+    };
+    assert_eq!([BY_ID, "SELECT SUM(title) FROM videos"].map(verdict), ["kept", "undecided"]);
+}
+
+#[test]
+fn a_join_begins_with_the_table_that_has_one_matching_row() {
+    let tables = VIDEOS.replace("title TEXT,", "SHARD KEY (channel_id), KEY (channel_id, id), title TEXT,");
+    let latest = "SELECT v.id FROM channels c JOIN videos v ON v.channel_id = c.id WHERE c.id = ? ORDER BY v.id DESC LIMIT 2";
+    assert_eq!(
+        number(&report(&file(database(&tables), &[("it", latest)], json!([]))), "/requests/it/rows_examined"),
+        3.0
+    );
+}

@@ -1,0 +1,23 @@
+//! Requests that consist of SQL or CQL statements, in terms of the messages that all requests use.
+//!
+//! A client [expands](expand) a request into its calls: a query for each statement, and a write for each row. A
+//! service sends them, and joins the routes of a statement in a [`Join`]. Every node has the design's
+//! [`Catalog`](faultline_tables::catalog::Catalog), so a call only names its route and its parameters.
+//!
+//! The messages are released and cannot grow. Only the files of this module know how their fields are used for this.
+
+mod calls;
+mod join;
+mod reply;
+pub(crate) mod values;
+
+pub use calls::{Expansion, expand, local_indexes_written, plan_of, query_of, route_of};
+pub(crate) use calls::{is_of_table_row, marked_with_plan};
+pub use join::Join;
+pub use reply::{Reply, ReturnedRow, Work};
+pub use values::{RESULT_ROWS_MAX, value_of};
+
+/// Maximum number of simulated rows of a table in a run. A call has 15 bits for a row's number.
+pub const ROWS_MAX: u64 = 20_000;
+/// Maximum number of rows that one request writes, and of queries that one join sends. A larger request fails.
+pub const CALLS_MAX: usize = 5_000;

@@ -1,0 +1,169 @@
+//! `faultline query`: the plan of one statement.
+
+use super::error::CommandError;
+use super::{input, output};
+use clap::{Args, ValueEnum};
+use faultline_query::cures::cures;
+use faultline_query::explanation::{Explanation, amount, explain};
+use faultline_query::trial::{Shards, mean_costs};
+use faultline_query::{Declared, ErrorKind, QueryError, TEXT_BYTES_MAX, plan_request, read_tables};
+use faultline_tables::data::{Data, Scale};
+use faultline_tables::schema::Store;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::fmt::Write;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+/// Tables up to this size are generated in full, and their rows are counted exactly.
+const ROWS_MAX: u64 = 200_000;
+pub const SHARDS_MAX: u32 = 256;
+
+#[derive(Args)]
+#[command(after_help = "\
+Nothing is simulated. Rows are generated from the sizes in the tables' comments, such as `-- 1M rows`, and shards
+are chosen by hash. With parameters, the figures are means over their values.
+
+Exits with 1 if the store would refuse the statement.")]
+pub struct QueryOptions {
+    /// A file with CREATE TABLE statements. It can be the output of mysqldump, pg_dump or cqlsh.
+    #[arg(value_name = "TABLES.sql")]
+    tables: PathBuf,
+    /// One SELECT, INSERT, UPDATE or DELETE, in quotes.
+    statement: String,
+    /// Sharded SQL, or a ring like Cassandra.
+    #[arg(long, value_enum, default_value_t)]
+    store: StoreKind,
+    /// The number of shards.
+    #[arg(long, value_name = "N", default_value_t = 4, value_parser = clap::value_parser!(u32).range(1..=i64::from(SHARDS_MAX)))]
+    shards: u32,
+    /// Prints one JSON object with `routes`, `reads`, `rows_examined` and more.
+    #[arg(long)]
+    json: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq, ValueEnum, Deserialize, schemars::JsonSchema)]
+#[serde(rename_all = "snake_case")]
+pub enum StoreKind {
+    #[default]
+    Sql,
+    Ring,
+}
+
+/// A statement's plan or its refusal, with what else there is to say about it.
+pub struct Answer {
+    plan: Result<Explanation, QueryError>,
+    cures: Vec<String>,
+    skipped: Vec<faultline_query::Skipped>,
+    scale: Scale,
+}
+
+pub fn query(options: &QueryOptions) -> Result<ExitCode, CommandError> {
+    let tables = input::text_up_to(&options.tables, TEXT_BYTES_MAX)?;
+    let answer = Answer::of(
+        (&options.tables.display().to_string(), &tables),
+        &options.statement,
+        options.store,
+        options.shards,
+    )?;
+    if options.json {
+        output::print_json(&answer.as_json())?
+    } else {
+        output::print(&answer.as_text(options.store, options.shards))?
+    }
+    Ok(if answer.plan.is_ok() { ExitCode::SUCCESS } else { ExitCode::from(1) })
+}
+
+impl Answer {
+    /// Plans a statement. The tables come with the name by which an error calls them.
+    pub fn of(
+        (name, tables): (&str, &str),
+        statement: &str,
+        store: StoreKind,
+        shards: u32,
+    ) -> Result<Answer, CommandError> {
+        let store = match store {
+            StoreKind::Ring => Store::Ring,
+            StoreKind::Sql if shards == 1 => Store::Unsharded,
+            StoreKind::Sql => Store::HashShards,
+        };
+        let Declared { schema, skipped } = read_tables(tables, store)
+            .map_err(|error| CommandError::Query { name: name.to_string(), error })?;
+        let scale = Scale::to_fit(&schema, ROWS_MAX);
+        let (data, texts) = (Data::new(schema, scale), [statement.to_string()]);
+        let in_statement =
+            |error: QueryError| CommandError::Query { name: "the statement".to_string(), error };
+        let plan = match plan_request(&data, &texts) {
+            Ok(plan) if plan.statements.len() > 1 => {
+                let message = "This command explains one statement at a time.".to_string();
+                return Err(in_statement(QueryError { line: 1, message, kind: ErrorKind::Invalid }));
+            }
+            Ok(plan) => {
+                Ok(explain(&data, &plan.statements[0], mean_costs(&data, &plan, &|_| Shards::even(shards)).1))
+            }
+            Err((_, error)) if error.kind == ErrorKind::Invalid => return Err(in_statement(error)),
+            Err((_, refusal)) => Err(refusal),
+        };
+        Ok(Answer {
+            plan,
+            cures: cures(&data, &texts).into_iter().map(|cure| cure.title).collect(),
+            skipped,
+            scale,
+        })
+    }
+
+    pub fn as_json(&self) -> Value {
+        let mut json = match &self.plan {
+            Ok(explanation) => json!(explanation),
+            Err(refusal) => json!({"refusal": refusal.message}),
+        };
+        json["needs_filtering"] =
+            self.plan.as_ref().is_err_and(|refusal| refusal.kind == ErrorKind::NeedsFiltering).into();
+        (json["cures"], json["skipped"], json["scale"]) =
+            (json!(self.cures), json!(self.skipped), self.scale.0.into());
+        json
+    }
+
+    fn as_text(&self, store: StoreKind, shards: u32) -> String {
+        let mut out = String::new();
+        match &self.plan {
+            Ok(Explanation { sentences, cost, routes, .. }) => {
+                out.extend(sentences.iter().map(|sentence| format!("{sentence}\n")));
+                let asked = match store {
+                    StoreKind::Sql => ("shards asked", format!("{} of {shards}", amount(cost.shards))),
+                    StoreKind::Ring if routes[0].reach == "every" => ("partitions", "all".to_string()),
+                    StoreKind::Ring => ("partitions", amount(cost.shards)),
+                };
+                let counts = [
+                    ("calls", cost.queries),
+                    ("rows examined", cost.rows_examined),
+                    ("rows returned", cost.rows_returned),
+                    ("rows written", cost.rows_written),
+                ];
+                out.push('\n');
+                for (label, value) in
+                    [asked].into_iter().chain(counts.map(|(label, count)| (label, amount(count))))
+                {
+                    let _ = writeln!(out, "{label:<14} {value}");
+                }
+                if self.scale != Scale::FULL {
+                    let _ = writeln!(
+                        out,
+                        "Rows are counted at a scale of 1:{}, and multiplied.",
+                        amount(self.scale.0 as f64)
+                    );
+                }
+            }
+            Err(refusal) => out = format!("Refused. {}\n", refusal.message),
+        }
+        if !self.cures.is_empty() {
+            out.push_str("\nTo try:\n");
+            out.extend(self.cures.iter().map(|cure| format!("  {cure}\n")));
+        }
+        if !self.skipped.is_empty() {
+            out.push_str("\nSkipped in the tables:\n");
+            out.extend(self.skipped.iter().map(|skipped| format!("  {}\n", skipped.describe())));
+        }
+        out
+    }
+}

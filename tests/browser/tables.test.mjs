@@ -1,0 +1,95 @@
+// Tables: typing tables and statements, their plans and figures, cures, and statements by hand.
+
+import assert from "node:assert/strict";
+import { after, before, test } from "node:test";
+
+import { addParts, fromDesignMenu, partIn } from "./controls.mjs";
+import { launchBrowser, long, mainPath, openPage, screens, settings } from "./harness.mjs";
+
+let browser;
+before(async () => (browser = await launchBrowser()));
+after(() => browser.close());
+
+const LAPTOP = { viewport: { width: 1280, height: 720 } };
+
+const press = (page, name) => page.getByRole("dialog").getByRole("button", { name, exact: true }).click();
+const cell = (page, request, design) => page.locator(".tables-compared tbody tr", { has: page.getByRole("rowheader", { name: request, exact: true }) }).getByRole("button").nth(design);
+const shows = (locator, text) => locator.filter({ hasText: text }).waitFor({ timeout: 30_000 });
+
+async function openTables(scenario, design, options = {}) {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/${scenario}`, screen: LAPTOP, ...options });
+  await fromDesignMenu(opened.page, design, "Tables and queries");
+  await opened.page.locator(".tables-compared").waitFor();
+  return opened;
+}
+
+test("a scan is marked, and its index opens beside the original with its figures", mainPath, async () => {
+  const opened = await openTables("shop-indexes", "Shop");
+  const { page } = opened;
+  await cell(page, "sales", 0).click();
+  await shows(cell(page, "sales", 0), /All 4 shards.*examines 100,000 rows/);
+  assert.equal(await page.locator(".tables-way .asked").count(), 4);
+  await press(page, "Add an index on orders (product_id)");
+  await shows(cell(page, "sales", 1), /examines 20 rows/);
+  await shows(cell(page, "product", 1), /1 of 4 shards.*p99/);
+  await opened.takeScreenshot("tables-cure");
+  assert.deepEqual(await opened.accessibilityViolations(), []);
+
+  await page.locator("#tables-statements").fill("SELECT totl FROM orders");
+  await shows(page.getByRole("alert"), /no column `totl`/);
+  await page.locator("#tables-statements").fill("SELECT total FROM orders WHERE customer_id = ?");
+  await shows(cell(page, "sales", 1), /1 of 4 shards/);
+  await shows(cell(page, "sales", 0), /All 4 shards/);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a new drawing gets tables by text and by form, and keeps running", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/build`, screen: LAPTOP, colorScheme: "dark" });
+  const { page } = opened;
+  await addParts(page, "Users", "Database");
+  await partIn(page, "Database").click();
+  await page.getByRole("button", { name: "Tables", exact: true }).click();
+  await opened.takeScreenshot("tables-empty");
+  await press(page, "Start with an example");
+  await page.getByRole("textbox", { name: "shards" }).fill("4");
+  await press(page, "Add a request");
+  await page.locator("#tables-statements").fill("UPDATE posts SET body = ? WHERE user_id = ?");
+  await shows(page.getByRole("dialog").getByRole("status"), /A service now stands before/);
+  await press(page, "Form");
+  await page.getByRole("region", { name: "posts", exact: true }).getByRole("button", { name: "Add an index" }).click();
+  await shows(cell(page, "query-1", 0), /writes 100 rows.*p99/);
+  await opened.takeScreenshot("tables-form");
+  assert.deepEqual(await opened.accessibilityViolations(), []);
+  await press(page, "Text");
+  assert.match(await page.locator("#tables-text").inputValue(), /CREATE INDEX posts_index_1 ON posts \(user_id\)/);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the tables of two designs fit a phone", long, async () => {
+  const opened = await openTables("videos-and-channels", "Normalised SQL", { screen: screens.phone });
+  const { page } = opened;
+  await opened.takeScreenshot("tables-phone");
+  await cell(page, "rename", 1).click();
+  await page.locator(".tables-way").scrollIntoViewIfNeeded();
+  assert.ok(await page.getByRole("dialog").evaluate((dialog) => dialog.scrollWidth <= dialog.clientWidth));
+  await opened.takeScreenshot("tables-phone-way");
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a statement by hand goes to its shards and lists its rows", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/shop-indexes`, screen: LAPTOP });
+  const { page } = opened;
+  await fromDesignMenu(page, "Shop", /by hand/i);
+  await page.getByRole("textbox", { name: "Statement of Ada" }).fill("SELECT id, total FROM orders WHERE product_id = 3 ORDER BY id LIMIT 4");
+  await page.getByRole("button", { name: "Send: Ada" }).click();
+  await shows(page.locator(".hand-client").first(), /waits/);
+  await page.getByRole("button", { name: "Go to the end of this step" }).click();
+  await shows(page.locator(".hand-rows"), /id\s+total/);
+  assert.equal((await page.locator(".hand-rows").innerText()).split("\n").length, 5);
+  await opened.takeScreenshot("tables-by-hand");
+  opened.assertNoProblems();
+  await opened.close();
+});

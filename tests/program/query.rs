@@ -1,0 +1,108 @@
+//! `faultline query`, and statements in runs and scripts, as the command line shows them.
+
+use crate::checkout::{root, shared};
+use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
+use serde_json::{Value, json};
+use std::process::Command;
+
+const TABLES: &str =
+    "CREATE TABLE t ( -- 60 rows\n id INT PRIMARY KEY,\n g INT, -- 6 values\n h INT -- 60 values\n);";
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn plans_agree_with_vitess_mysql_and_cassandra() {
+    let Some(folder) = shared("validation/queries") else { return };
+    let check =
+        Command::new("python3").arg(folder.join("check.py")).arg(env!("CARGO_BIN_EXE_faultline")).output();
+    let check = check.expect("python3 starts");
+    assert!(check.status.success(), "{}{}", out(&check), error(&check));
+}
+
+#[test]
+fn a_refusal_exits_with_1_and_a_mistake_with_2() {
+    let scratch = Scratch::new("query");
+    let (tables, by_group) = (scratch.file("t.sql", TABLES), "SELECT id FROM t WHERE g = 1");
+    let plan = json_of(&["query", &tables, by_group, "--json"]);
+    assert_eq!((&plan["routes"][0]["reach"], plan["rows_examined"].as_f64()), (&json!("every"), Some(60.0)));
+    let on_ring = faultline(&["query", &tables, by_group, "--store", "ring"]);
+    assert!(
+        on_ring.status.code() == Some(1) && out(&on_ring).contains("ALLOW FILTERING"),
+        "{}",
+        out(&on_ring)
+    );
+    refused(&["query", &tables, "SELECT id FROM t WHERE g = 1 OR g = 2"], &["OR", "AND"]);
+    refused(
+        &["query", &scratch.file("bad.sql", "CREATE TABLE t (\nid\n);"), by_group],
+        &["bad.sql", "line 3"],
+    );
+}
+
+#[test]
+fn the_released_sample_of_tables_and_statements_gives_its_answers() {
+    let sample = root().join("tests/released/tables.json");
+    let report = json_of(&["run", sample.to_str().unwrap(), "--json"]);
+    assert_eq!(report["clusters"][0]["script"]["answers"][0]["columns"], json!(["id", "name"]));
+}
+
+/// Returns the answers to a script's statements, and what the command line prints about them.
+fn sent(store: Value, steps: Value) -> (Value, String) {
+    let scenario = json!({
+        "version": 1, "name": "t", "title": "T", "script": {"steps": steps},
+        "clusters": [{"design": {"parts": {"people": {"users": {}}, "app": {"service": {}}, "db": store}, "wires": [["people", "app"], ["app", "db"]]}}],
+    });
+    let scratch = Scratch::new(&format!("statements-{}", scenario.to_string().len()));
+    let file = scratch.file("s.json", scenario.to_string());
+    (
+        json_of(&["run", &file, "--json"])["clusters"][0]["script"]["answers"].clone(),
+        out(&faultline(&["script", &file, "--moments"])),
+    )
+}
+
+#[test]
+fn a_script_lists_the_rows_of_its_statements_and_shows_each_shard_that_is_asked() {
+    let sql = |text: &str| json!(["ada", "sql", text]);
+    let steps = json!([
+        sql("SELECT COUNT(*), SUM(id) FROM t"),
+        sql("DELETE FROM t WHERE id IN (2, 3)"),
+        sql("SELECT id FROM t WHERE id IN (1, 2, 3, 4)"),
+        sql("SELECT id FROM t WHERE id = 2"),
+        sql("SELECT id, h FROM t WHERE id = 7"),
+        sql("UPDATE t SET h = 5 WHERE id = 9"),
+    ]);
+    let database =
+        json!({"database": {"hash_shards": 3, "replicas": 0, "query_proxies": 1, "tables": TABLES}});
+    for store in [database, json!({"ring": {"tables": TABLES, "read_level": "all", "write_level": "all"}})] {
+        let (mut answers, text) = sent(store.clone(), steps.clone());
+        answers[2]["rows"].as_array_mut().unwrap().sort_by_key(|row| row[0].as_i64());
+        let rows = [0, 2, 3, 4].map(|step| answers[step]["rows"].clone());
+        assert_eq!(rows, [json!([[60, 1830]]), json!([[1], [4]]), json!([]), json!([[7, 7]])], "{store}");
+        assert_eq!((&answers[1]["matched"], &answers[5]["matched"]), (&json!(2), &json!(1)), "{store}");
+        assert!(text.contains("2 rows written") && text.contains("id  h\n          7  7"), "{text}");
+        let asked = ["db-mysql-1-1", "db-mysql-2-1", "db-mysql-3-1"]
+            .map(|shard| text.contains(&format!("{shard} answers")));
+        assert!(store.get("ring").is_some() || asked == [true; 3], "{text}");
+    }
+}
+
+#[test]
+fn a_run_names_the_scatter_in_its_explanation_and_in_the_trace_of_a_failure() {
+    let report = json_of(&["run", "chat-shard-key", "--json"]);
+    let failed = |design: usize| {
+        let history = &report["clusters"][design]["requests"]["history"];
+        history["failures"].as_f64().unwrap() / history["requests"].as_f64().unwrap()
+    };
+    assert!(failed(0) > 0.15 && failed(0) > 2.0 * failed(1), "{} and {}", failed(0), failed(1));
+    assert!(report["clusters"][0].to_string().contains("ask every shard (scatter-gather)"));
+    assert!(
+        out(&faultline(&["trace", "chat-shard-key"]))
+            .contains("It is the request history. It asks every shard for messages")
+    );
+}
+
+#[test]
+fn a_label_that_looks_like_a_query_gets_a_warning() {
+    let file = root().join("tests/inputs/tables/by-user-silent.json");
+    assert!(
+        error(&faultline(&["run", file.to_str().unwrap()])).contains("SELECT * FROM messages WHERE user = ?")
+    );
+}
