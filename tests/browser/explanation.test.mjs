@@ -44,7 +44,8 @@ test("a cut is explained for both designs, with the numbers of the four answers 
 
   await splitBrain.getByRole("button").click();
   await page.getByRole("heading", { name: "A write that was confirmed and then lost" }).waitFor({ timeout: 30_000 });
-  assert.ok((await page.locator(".trace-path .number").count()) >= 2, "the picture numbers the path");
+  // The picture is laid out a frame after the text, once the browser has reported its size.
+  await page.locator(".trace-path .number").nth(1).waitFor();
   await opened.takeScreenshot("explanation-request");
   await page.locator(".trace-path").scrollIntoViewIfNeeded();
   await opened.takeScreenshot("explanation-path");
