@@ -2,8 +2,8 @@
 //! counts what they count.
 
 use faultline_engine::random::mix;
-use faultline_tables::data::{Data, Placement, RowNumber};
-use faultline_tables::execution::{Arguments, Found, InitialRows, Query, Rows, Seed, Targets, Tuple};
+use faultline_tables::data::{Data, Placement, Shard};
+use faultline_tables::execution::{Arguments, Found, InitialRows, Query, Seed, Targets, Tuple};
 use faultline_tables::plan::{Change, Plan, Purpose, Reach, Statement};
 use faultline_tables::result::{Join, reduce};
 use faultline_tables::schema::Store;
@@ -23,6 +23,11 @@ impl Shards {
     /// Divides the hash values evenly.
     pub fn even(count: u32) -> Shards {
         Shards((1..=u64::from(count)).map(|shard| ((shard << 32) / u64::from(count) - 1) as u32).collect())
+    }
+
+    fn shard(&self, store: Store, shard: usize) -> Shard {
+        let from = shard.checked_sub(1).map_or(0, |before| self.0[before].saturating_add(1));
+        Shard { is_by_hash: store != Store::RangeShards, from, to: self.0[shard] }
     }
 
     pub fn of(&self, store: Store, placement: Placement) -> usize {
@@ -70,30 +75,6 @@ pub struct Trial {
 pub struct Leg {
     pub queries: u32,
     pub rows_examined: u64,
-}
-
-struct OnShard<'s> {
-    query: &'s Query<'s>,
-    shards: &'s Shards,
-    shard: usize,
-}
-
-impl Rows for OnShard<'_> {
-    fn owns(&self, source: usize, row: RowNumber) -> bool {
-        let step = self
-            .query
-            .route
-            .steps
-            .iter()
-            .find(|step| step.source == source)
-            .expect("the route reads the source");
-        let data = self.query.data;
-        self.shards.of(data.table(step.table).store, data.placements(step.table)[row as usize]) == self.shard
-    }
-
-    fn is_deleted(&self, _: usize, _: RowNumber) -> bool {
-        false
-    }
 }
 
 impl Trial {
@@ -159,11 +140,13 @@ impl Trial {
         trial.cost.queries += trial.cost.rows_written;
         trial.cost.simulated_queries += trial.cost.simulated_writes;
         if statement.write.is_none() && join.next(statement).is_none() {
+            let (output, found) =
+                (&statement.output, join.rows_found() as f64 * weights[statement.routes.len()]);
             trial.rows = join.finish(data, statement);
-            let weight =
-                if statement.output.groups.is_none() { weights[statement.routes.len()] } else { 1.0 };
-            trial.cost.rows_returned = (trial.rows.len() as f64 * weight)
-                .min(statement.output.limit.map_or(f64::MAX, |limit| limit as f64));
+            let returned =
+                if output.groups.is_none() { found - output.offset as f64 } else { trial.rows.len() as f64 };
+            trial.cost.rows_returned =
+                returned.clamp(0.0, output.limit.map_or(f64::MAX, |limit| limit as f64));
         }
         trial.cost.shards = trial.asked.len() as f64;
         trial
@@ -213,7 +196,7 @@ impl Trial {
         }
         let mut all = Found::default();
         for shard in asked {
-            let found = query.evaluate(&OnShard { query, shards, shard: shard as usize });
+            let found = query.evaluate(&shards.shard(table.store, shard as usize));
             self.count((route, shard), found.examined);
             all.rows.extend(found.rows);
             all.examined += found.examined;

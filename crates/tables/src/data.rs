@@ -10,7 +10,7 @@
 //! Large tables are simulated at a [`Scale`]. Columns and sort orders are computed when they are first needed.
 
 use crate::schema::{ColumnId, Schema, Table};
-use faultline_engine::order::{key_of_signed, places_by};
+use faultline_engine::order::{ascending, key_of_signed, places_by};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -88,6 +88,34 @@ impl Placement {
     }
 }
 
+/// The part of the placements that one node stores: the points from `from` to `to`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Shard {
+    pub is_by_hash: bool,
+    pub from: u32,
+    pub to: u32,
+}
+
+impl Shard {
+    pub const ALL: Shard = Shard { is_by_hash: true, from: 0, to: u32::MAX };
+    pub const NONE: Shard = Shard { is_by_hash: true, from: 1, to: 0 };
+
+    #[inline]
+    fn point(self, placement: Placement) -> u32 {
+        if self.is_by_hash { placement.hash_point() } else { placement.range_point() }
+    }
+
+    #[inline]
+    pub fn contains(self, placement: Placement) -> bool {
+        (self.from..=self.to).contains(&self.point(placement))
+    }
+
+    #[inline]
+    pub fn is_all(self) -> bool {
+        (self.from, self.to) == (0, u32::MAX)
+    }
+}
+
 /// The rows of a table, sorted as an index sorts them. Ties are in the order of row numbers.
 pub type Order = Arc<[RowNumber]>;
 
@@ -97,6 +125,8 @@ pub struct Data {
     pub scale: Scale,
     columns: Vec<Vec<OnceLock<Vec<u32>>>>,
     placements: Vec<OnceLock<Vec<Placement>>>,
+    /// The sorted points of each table's rows, among range shards and among hash shards.
+    points: Vec<[OnceLock<Vec<u64>>; 2]>,
     orders: Mutex<BTreeMap<(usize, Vec<SortColumn>), Order>>,
 }
 
@@ -104,7 +134,8 @@ impl Data {
     pub fn new(schema: Schema, scale: Scale) -> Data {
         let columns = schema.tables.iter().map(|table| vec![OnceLock::new(); table.columns.len()]).collect();
         let placements = vec![OnceLock::new(); schema.tables.len()];
-        Data { schema, scale, columns, placements, orders: Mutex::default() }
+        let points = vec![Default::default(); schema.tables.len()];
+        Data { schema, scale, columns, placements, points, orders: Mutex::default() }
     }
 
     pub fn table(&self, table: usize) -> &Table {
@@ -142,6 +173,18 @@ impl Data {
         let Some(index) = index else { return self.placements(table)[row as usize] };
         let column = self.table(table).indexes[index].columns[0];
         Placement::of(&[self.value(table, column, row)], self.domain(table, column))
+    }
+
+    /// Returns how many rows of a table a shard stores.
+    pub fn rows_on(&self, table: usize, shard: Shard) -> usize {
+        if shard.is_all() {
+            return self.rows(table) as usize;
+        }
+        let points = self.points[table][usize::from(shard.is_by_hash)].get_or_init(|| {
+            ascending(self.placements(table).iter().map(|placement| shard.point(*placement).into()))
+        });
+        let below = |end: u64| points.partition_point(|point| *point < end);
+        below(u64::from(shard.to) + 1).saturating_sub(below(shard.from.into()))
     }
 
     /// Places each row by the values of some columns. Without any, it places them by their numbers.
@@ -189,9 +232,16 @@ impl Data {
     ) -> Range<usize> {
         let (rows, values) = (&order[range.clone()], self.column(table, by.column));
         let (first, last) = if by.is_descending { (by.signed(high), by.signed(low)) } else { (low, high) };
-        let rank = |row: &RowNumber| by.signed(values[*row as usize].into());
-        let start = rows.partition_point(|row| rank(row) < first);
-        range.start + start..range.start + start + rows[start..].partition_point(|row| rank(row) <= last)
+        let rank = |place: usize| by.signed(values[rows[place] as usize].into());
+        let Some(end) = rows.len().checked_sub(1) else { return range };
+        // Most columns are spread evenly, so a value's place is close to its share of their span.
+        let (least, span) = (rank(0), rank(end) - rank(0) + 1);
+        let guess =
+            |value: i64| (value.saturating_sub(least).clamp(0, span) * rows.len() as i64 / span) as usize;
+        let start = partition_point_near(rows.len(), guess(first), |place| rank(place) < first);
+        let end =
+            partition_point_near(rows.len(), guess(last.saturating_add(1)), |place| rank(place) <= last);
+        range.start + start..range.start + end.max(start)
     }
 
     #[cold]
@@ -249,6 +299,23 @@ impl SortColumn {
     pub fn signed(self, value: i64) -> i64 {
         if self.is_descending { value.saturating_neg() } else { value }
     }
+}
+
+/// Returns the first place below `length` that is not `is_before`. It takes few steps if that is near `guess`.
+#[inline]
+fn partition_point_near(length: usize, guess: usize, is_before: impl Fn(usize) -> bool) -> usize {
+    let (mut low, mut high, mut step) = (guess, guess, 1);
+    while low > 0 && !is_before(low - 1) {
+        (high, low, step) = (low - 1, low.saturating_sub(step), 4 * step);
+    }
+    while high < length && is_before(high) {
+        (low, high, step) = (high + 1, (high + step).min(length), 4 * step);
+    }
+    while low < high {
+        let middle = low.midpoint(high);
+        if is_before(middle) { low = middle + 1 } else { high = middle }
+    }
+    low
 }
 
 /// Returns the value at a position of a sorted column.

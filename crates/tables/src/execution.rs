@@ -1,6 +1,6 @@
 //! The execution of one route: which shards it goes to, and which rows a shard examines and finds.
 
-use crate::data::{Data, Placement, RowNumber, SortColumn};
+use crate::data::{Data, Placement, RowNumber, Shard, SortColumn};
 use crate::plan::{
     Access, Bound, Condition, Field, Parameter, Plan, Purpose, Reach, Route, SOURCES_MAX, Statement, Step,
     Test, Value,
@@ -85,7 +85,7 @@ pub enum Targets {
 
 /// A node's view of the rows, by source and row number.
 pub trait Rows {
-    fn owns(&self, source: usize, row: RowNumber) -> bool;
+    fn shard(&self) -> Shard;
 
     fn is_deleted(&self, source: usize, row: RowNumber) -> bool;
 }
@@ -94,8 +94,19 @@ pub trait Rows {
 pub struct InitialRows;
 
 impl Rows for InitialRows {
-    fn owns(&self, _: usize, _: RowNumber) -> bool {
-        true
+    fn shard(&self) -> Shard {
+        Shard::ALL
+    }
+
+    fn is_deleted(&self, _: usize, _: RowNumber) -> bool {
+        false
+    }
+}
+
+/// The rows of one shard, as they are before the first write.
+impl Rows for Shard {
+    fn shard(&self) -> Shard {
+        *self
     }
 
     fn is_deleted(&self, _: usize, _: RowNumber) -> bool {
@@ -159,6 +170,24 @@ impl Query<'_> {
         keys.into_iter().map(|key| (key ^ 1 << 63) as i64).collect()
     }
 
+    /// Returns the one range of a step's order that its index lookup selects, or `None` if it has a list of values.
+    #[inline]
+    fn range(&self, step: &Step, tuple: &Tuple) -> Option<Range<usize>> {
+        step.seek.iter().zip(&step.key).try_fold(0..step.order.len(), |range, (condition, by)| {
+            Some(self.data.narrow((step.table, &step.order), range, *by, self.ends(&condition.test, tuple)?))
+        })
+    }
+
+    /// Returns the least and the greatest value that pass a test, if all between them do.
+    #[inline]
+    fn ends(&self, test: &Test, tuple: &Tuple) -> Option<(i64, i64)> {
+        match test {
+            Test::Equal(value) => Some((self.value(*value, tuple), self.value(*value, tuple))),
+            Test::Range { low, high } => Some(self.bounds(*low, *high, tuple)),
+            Test::In(_) | Test::Unequal(_) => None,
+        }
+    }
+
     /// Returns the ranges of a step's order that its index lookups select, in the order in which they are read.
     pub fn ranges(&self, step: &Step, tuple: &Tuple) -> Vec<Range<usize>> {
         let mut ranges = Vec::from_iter(std::iter::once(0..step.order.len()));
@@ -166,21 +195,16 @@ impl Query<'_> {
             let narrow = |range: &Range<usize>, ends| {
                 self.data.narrow((step.table, &step.order), range.clone(), *by, ends)
             };
-            let ends = match &condition.test {
-                Test::Equal(value) => (self.value(*value, tuple), self.value(*value, tuple)),
-                Test::Range { low, high } => self.bounds(*low, *high, tuple),
-                Test::In(values) => {
-                    let mut values = self.distinct(values, tuple);
-                    if by.is_descending {
-                        values.reverse();
-                    }
-                    let split = |range| values.iter().map(move |value| narrow(range, (*value, *value)));
-                    ranges = ranges.iter().flat_map(split).collect();
-                    continue;
-                }
-                Test::Unequal(_) => unreachable!("no index serves an inequality"),
-            };
-            ranges.iter_mut().for_each(|range| *range = narrow(range, ends));
+            if let Some(ends) = self.ends(&condition.test, tuple) {
+                ranges.iter_mut().for_each(|range| *range = narrow(range, ends));
+                continue;
+            }
+            let mut values = self.distinct(condition.test.listed().expect("no index serves `<>`"), tuple);
+            if by.is_descending {
+                values.reverse();
+            }
+            let split = |range| values.iter().map(move |value| narrow(range, (*value, *value)));
+            ranges = ranges.iter().flat_map(split).collect();
         }
         if step.is_backwards {
             ranges.reverse();
@@ -205,6 +229,9 @@ impl Query<'_> {
             (_, Some(Test::Range { low, high })) => {
                 let (low, high) = self.bounds(*low, *high, &self.outer);
                 Targets::Between(place(&[low]), place(&[high.max(low)]))
+            }
+            (_, Some(Test::Equal(value))) if route.shard_key.len() == 1 => {
+                Targets::Owners(vec![place(&[self.value(*value, &self.outer)])])
             }
             _ => Targets::Owners(self.shard_key_values().iter().map(|values| place(values)).collect()),
         }
@@ -253,23 +280,35 @@ impl Query<'_> {
     /// Returns the row that a point route reads, if a row has its key and meets its other conditions.
     pub fn point(&self) -> Option<RowNumber> {
         let (step, mut tuple) = (self.route.steps.first().filter(|_| self.route.is_point)?, self.outer);
-        tuple[step.source] = *step.order[self.ranges(step, &tuple).pop()?].first()?;
+        let range = self.range(step, &tuple).or_else(|| self.ranges(step, &tuple).pop())?;
+        tuple[step.source] = *step.order[range].first()?;
         step.filters.iter().all(|filter| self.holds(filter, &tuple)).then_some(tuple[step.source])
     }
 
     /// Finds the rows of the route among those of one node.
     pub fn evaluate(&self, rows: &impl Rows) -> Found {
-        let mut search = Search { query: self, rows, found: Found::default(), examined: [0; SOURCES_MAX] };
-        let is_stopped = search.join(0, self.outer).is_break();
-        let Search { mut found, mut examined, .. } = search;
-        for (step, examined) in self.route.steps.iter().zip(&mut examined) {
-            if step.access == Access::HashJoin {
-                *examined = step.order.iter().filter(|row| self.is_at(rows, step, **row)).count();
-            }
-            found.examined += self.weighted(step, *examined, is_stopped);
-        }
+        let mut found = self.search(rows, true);
         if self.route.reduces {
             found.rows = reduce(self.data, self.statement, found.rows, false);
+        }
+        found
+    }
+
+    /// Returns the number of rows that [`evaluate`](Self::evaluate) examines.
+    pub fn examined(&self, rows: &impl Rows) -> u64 {
+        self.search(rows, false).examined
+    }
+
+    fn search(&self, rows: &impl Rows, lists_rows: bool) -> Found {
+        let (found, examined) = (Found::default(), [0; SOURCES_MAX]);
+        let mut search = Search { query: self, rows, lists_rows, found, count: 0, examined };
+        let is_stopped = search.join(0, self.outer).is_break();
+        let Search { mut found, examined, .. } = search;
+        for (step, mut examined) in self.route.steps.iter().zip(examined) {
+            if step.access == Access::HashJoin {
+                examined = self.data.rows_on(step.table, self.shard_of(rows, step));
+            }
+            found.examined += self.weighted(step, examined, is_stopped);
         }
         found
     }
@@ -284,8 +323,8 @@ impl Query<'_> {
     }
 
     #[inline]
-    fn is_at(&self, rows: &impl Rows, step: &Step, row: RowNumber) -> bool {
-        self.data.table(step.table).is_reference || rows.owns(step.source, row)
+    fn shard_of(&self, rows: &impl Rows, step: &Step) -> Shard {
+        if self.data.table(step.table).is_reference { Shard::ALL } else { rows.shard() }
     }
 
     /// Returns the ranges that a query of one table has to read if none of their rows is deleted, and whether a limit
@@ -330,7 +369,10 @@ impl Query<'_> {
 struct Search<'q, R> {
     query: &'q Query<'q>,
     rows: &'q R,
+    /// Whether `found` gets the rows. They are counted in any case.
+    lists_rows: bool,
     found: Found,
+    count: usize,
     examined: [usize; SOURCES_MAX],
 }
 
@@ -339,32 +381,72 @@ pub const FOUND_MAX: usize = 1_000_000;
 
 impl<R: Rows> Search<'_, R> {
     /// Extends a tuple by the rows of one step and those after it. Breaks when enough rows are found.
-    fn join(&mut self, depth: usize, mut tuple: Tuple) -> ControlFlow<()> {
-        let query = self.query;
+    fn join(&mut self, depth: usize, tuple: Tuple) -> ControlFlow<()> {
+        let (query, data) = (self.query, self.query.data);
         let Some(step) = query.route.steps.get(depth) else {
-            let totals =
-                if query.route.reduces { query.statement.totals(query.data, &tuple) } else { Vec::new() };
-            self.found.rows.push(Partial { tuple, totals });
-            let is_enough = self.found.rows.len() >= query.route.stop_after.unwrap_or(FOUND_MAX);
+            if self.lists_rows {
+                let totals =
+                    if query.route.reduces { query.statement.totals(data, &tuple) } else { Vec::new() };
+                self.found.rows.push(Partial { tuple, totals });
+            }
+            self.count += 1;
+            let is_enough = self.count >= query.route.stop_after.unwrap_or(FOUND_MAX);
             return if is_enough { ControlFlow::Break(()) } else { ControlFlow::Continue(()) };
         };
-        for range in query.ranges(step, &tuple) {
-            for count in 0..range.len() {
-                let row =
-                    step.order[if step.is_backwards { range.end - 1 - count } else { range.start + count }];
-                if !query.is_at(self.rows, step, row) {
-                    continue;
-                }
-                self.examined[depth] += 1;
-                tuple[step.source] = row;
-                if !step.filters.iter().all(|filter| query.holds(filter, &tuple)) {
-                    continue;
-                }
-                if self.rows.is_deleted(step.source, row) {
-                    self.found.deleted.push((step.source, row));
-                } else {
-                    self.join(depth + 1, tuple)?;
-                }
+        if let Some((column, value)) = self.scanned_for(step, &tuple) {
+            // A scan to the end examines all the shard's rows. Only those that can match have to be simulated.
+            let (by, examined) = (SortColumn::ascending(column), self.examined[depth]);
+            let order = data.order(step.table, &[by]);
+            let range = data.narrow((step.table, &order), 0..order.len(), by, (value, value));
+            let flow = self.read(depth, tuple, &order[range]);
+            self.examined[depth] = examined + data.rows_on(step.table, query.shard_of(self.rows, step));
+            return flow;
+        }
+        match query.range(step, &tuple) {
+            Some(range) => self.read(depth, tuple, &step.order[range]),
+            None => {
+                let mut ranges = query.ranges(step, &tuple).into_iter();
+                ranges.try_for_each(|range| self.read(depth, tuple, &step.order[range]))
+            }
+        }
+    }
+
+    /// Returns a column and the value that it must have, if a step reads its whole table without a limit.
+    fn scanned_for(&self, step: &Step, tuple: &Tuple) -> Option<(usize, i64)> {
+        let is_whole = step.seek.is_empty() && self.query.route.stop_after.is_none();
+        step.filters.iter().filter(|_| is_whole).find_map(|filter| match filter.test {
+            Test::Equal(Value::Field(other)) if other.source == step.source => None,
+            Test::Equal(value) if filter.field.source == step.source => {
+                Some((filter.field.column, self.query.value(value, tuple)))
+            }
+            _ => None,
+        })
+    }
+
+    /// Examines those of some rows that the node has, in the direction of the step, and joins the ones that match.
+    fn read(&mut self, depth: usize, mut tuple: Tuple, rows: &[RowNumber]) -> ControlFlow<()> {
+        let (query, step) = (self.query, &self.query.route.steps[depth]);
+        let (shard, index) = (query.shard_of(self.rows, step), query.global_index());
+        let placements = if shard.is_all() { &[] } else { query.data.placements(step.table) };
+        for count in 0..rows.len() {
+            let row = rows[if step.is_backwards { rows.len() - 1 - count } else { count }];
+            let is_elsewhere = match placements.get(row as usize) {
+                Some(_) if index.is_some() => !shard.contains(query.data.placement(step.table, index, row)),
+                Some(placement) => !shard.contains(*placement),
+                None => false,
+            };
+            if is_elsewhere {
+                continue;
+            }
+            self.examined[depth] += 1;
+            tuple[step.source] = row;
+            if !step.filters.iter().all(|filter| query.holds(filter, &tuple)) {
+                continue;
+            }
+            if !self.rows.is_deleted(step.source, row) {
+                self.join(depth + 1, tuple)?;
+            } else if self.lists_rows {
+                self.found.deleted.push((step.source, row));
             }
         }
         ControlFlow::Continue(())

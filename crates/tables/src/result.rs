@@ -52,7 +52,15 @@ pub fn reduce(data: &Data, statement: &Statement, mut rows: Vec<Partial>, is_com
             return rows;
         }
     }
-    rows = sorted(rows, &output.order);
+    let ranks = |row: &'_ Partial, (item, is_descending): &(Item, bool)| {
+        if *is_descending { !row.item(data, *item) } else { row.item(data, *item) }
+    };
+    let is_in_order = |one: &Partial, next: &Partial| {
+        output.order.iter().map(|by| ranks(one, by)).le(output.order.iter().map(|by| ranks(next, by)))
+    };
+    if !rows.is_sorted_by(is_in_order) {
+        rows = sorted(rows, &output.order);
+    }
     rows.truncate(output.wanted().unwrap_or(usize::MAX));
     rows
 }
@@ -85,6 +93,11 @@ impl Join {
     /// Returns how many queries the current stage has yet to send.
     pub fn queries_left(&self) -> usize {
         self.outer.len() - self.joined
+    }
+
+    /// Returns the number of rows of a finished statement, before they are grouped or any is skipped.
+    pub fn rows_found(&self) -> usize {
+        self.outer.len()
     }
 
     /// Takes the rows that the query of [`next`](Self::next) returned.

@@ -11,7 +11,7 @@ use super::RingNode;
 use crate::message::RingHost;
 use crate::slice::Slice;
 use faultline_engine::{Context, NodeId};
-use faultline_tables::data::{RowNumber, SortColumn};
+use faultline_tables::data::{RowNumber, Shard, SortColumn};
 use faultline_tables::execution::Query;
 use faultline_tables::plan::Reach;
 use faultline_workload::operation::{Cause, KeyId, Request, Response, Selected, Versioned};
@@ -113,7 +113,7 @@ impl RingNode {
                 .binary_search_by_key(&key, |(own, _)| *own)
                 .map_or(Versioned::default(), |place| open.written[place].1)
         };
-        let mut reply = Reply::of_node(catalog, &query, |_| true, content);
+        let mut reply = Reply::of_node(catalog, &query, Shard::ALL, content);
         if open.is_limited && reply.has_deleted_rows() {
             self.begin_query(client, &open.request, false, ctx);
             return;

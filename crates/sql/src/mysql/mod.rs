@@ -325,8 +325,8 @@ impl MySql {
     /// Returns the number of rows that a multi-row query reads: its range or, for a top query over groups,
     /// this shard's share of the grouped rows, found through an index.
     fn rows_touched(&self, request: &Request) -> u64 {
-        if let Some((.., reply)) = self.execute_query(request) {
-            return reply.work.rows_examined;
+        if let Some(examined) = self.examined_by(request) {
+            return examined;
         }
         if request.kind != OperationKind::SelectTop {
             return u64::from(request.rows);

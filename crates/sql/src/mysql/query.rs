@@ -5,13 +5,13 @@ use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
 use crate::query_proxy::gather::answer_with_rows;
-use crate::shard_map::KeyRange;
+use crate::shard_map::{KeyRange, Sharding};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
-use faultline_tables::catalog::Catalog;
-use faultline_tables::execution::{Query, Targets};
+use faultline_tables::data::Shard;
+use faultline_tables::execution::Targets;
 use faultline_tables::plan::Reach;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy};
-use faultline_workload::statements::{Reply, query_of};
+use faultline_workload::statements::{Reply, query_of, rows_examined};
 use faultline_workload::tally::Tally;
 
 /// Size in bytes of one aggregated result row: a name and a number.
@@ -108,7 +108,7 @@ impl MySql {
             Cause::StaleMap
         };
         let is_elsewhere =
-            if is_point { !self.owns(request.key) } else { !query.is_direct() && self.is_misrouted(request) };
+            !self.owns(request.key) && (is_point || !query.is_direct() && self.is_misrouted(request));
         (is_elsewhere || moves_away).then_some(cause)
     }
 
@@ -277,16 +277,24 @@ impl MySql {
         }
     }
 
-    /// Executes a query of a statement on this server's rows. Returns `None` if the request is none.
-    pub(super) fn execute_query<'s>(&'s self, request: &Request) -> Option<(&'s Catalog, Query<'s>, Reply)> {
-        let catalog = self.settings.keys.catalog()?;
-        let query = query_of(catalog, request)?;
-        let reply = Reply::of_node(catalog, &query, |key| self.owns(key), |key| self.row(key).content);
-        Some((catalog, query, reply))
+    fn own_rows(&self) -> Shard {
+        let is_by_hash = self.settings.sharding == Sharding::ByHash;
+        self.range.map_or(Shard::NONE, |KeyRange { from, to }| Shard { is_by_hash, from, to })
     }
 
+    /// Returns how many rows the query of a statement examines here, or `None` if the request is none.
+    pub(super) fn examined_by(&self, request: &Request) -> Option<u64> {
+        let catalog = self.settings.keys.catalog()?;
+        Some(rows_examined(catalog, &query_of(catalog, request)?, self.own_rows(), |key| {
+            self.row(key).content
+        }))
+    }
+
+    /// Executes the query of a statement on this server's rows. Returns `None` if the request is none.
     fn answer_query(&self, request: &Request) -> Option<Vec<Row>> {
-        let (catalog, query, reply) = self.execute_query(request)?;
+        let catalog = self.settings.keys.catalog()?;
+        let query = query_of(catalog, request)?;
+        let reply = Reply::of_node(catalog, &query, self.own_rows(), |key| self.row(key).content);
         Some(reply.encode(catalog, &query).into_iter().map(Row::of_selected).collect())
     }
 

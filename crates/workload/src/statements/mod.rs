@@ -14,7 +14,7 @@ pub(crate) mod values;
 pub use calls::{Expansion, expand, local_indexes_written, plan_of, query_of, route_of};
 pub(crate) use calls::{is_of_table_row, marked_with_plan};
 pub use join::Join;
-pub use reply::{Reply, ReturnedRow, Work};
+pub use reply::{Reply, ReturnedRow, Work, rows_examined};
 pub use values::{RESULT_ROWS_MAX, value_of};
 
 /// Maximum number of simulated rows of a table in a run. A call has 15 bits for a row's number.

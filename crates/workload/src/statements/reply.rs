@@ -6,7 +6,7 @@
 
 use crate::operation::{KeyId, OperationId, Response, SelectedRow, ServedBy, Versioned};
 use faultline_tables::catalog::Catalog;
-use faultline_tables::data::RowNumber;
+use faultline_tables::data::{RowNumber, Shard};
 use faultline_tables::execution::{Query, Rows, Tuple};
 use faultline_tables::result::{Partial, reduce};
 
@@ -97,22 +97,32 @@ pub struct Reply {
 }
 
 /// A node's rows, by their keys.
-struct Stored<O, C> {
+struct Stored<C> {
     first_keys: Tuple,
-    owns: O,
+    shard: Shard,
     content: C,
 }
 
-impl<O: Fn(KeyId) -> bool, C: Fn(KeyId) -> Versioned> Rows for Stored<O, C> {
+impl<C: Fn(KeyId) -> Versioned> Rows for Stored<C> {
     #[inline]
-    fn owns(&self, source: usize, row: RowNumber) -> bool {
-        (self.owns)(self.first_keys[source] + row)
+    fn shard(&self) -> Shard {
+        self.shard
     }
 
     #[inline]
     fn is_deleted(&self, source: usize, row: RowNumber) -> bool {
         is_deleted((self.content)(self.first_keys[source] + row))
     }
+}
+
+/// Returns how many rows a node examines for a query.
+pub fn rows_examined(
+    catalog: &Catalog,
+    query: &Query,
+    shard: Shard,
+    content: impl Fn(KeyId) -> Versioned,
+) -> u64 {
+    query.examined(&Stored { first_keys: catalog.first_keys(query), shard, content })
 }
 
 /// A table's row exists until it is deleted, also if nothing was ever written to it.
@@ -125,10 +135,10 @@ impl Reply {
     pub fn of_node(
         catalog: &Catalog,
         query: &Query,
-        owns: impl Fn(KeyId) -> bool,
+        shard: Shard,
         content: impl Fn(KeyId) -> Versioned,
     ) -> Reply {
-        let stored = Stored { first_keys: catalog.first_keys(query), owns, content };
+        let stored = Stored { first_keys: catalog.first_keys(query), shard, content };
         let found = query.evaluate(&stored);
         let work = Work { shard_queries: 1, rows_written: 0, rows_examined: found.examined };
         let mut reply = Reply { rows: found.rows, written: Vec::new(), work };
