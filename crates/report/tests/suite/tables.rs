@@ -353,3 +353,25 @@ fn a_join_begins_with_the_table_that_has_one_matching_row() {
         3.0
     );
 }
+
+#[test]
+fn a_scatter_sees_each_row_once_while_a_shard_splits() {
+    for (late, shard_proxies) in
+        [("db-query-proxy-1", 0), ("db-mysql-1-1", 0), ("db-mysql-5-1", 0), ("db-mysql-1-1", 1)]
+    {
+        let mut store = database(VIDEOS);
+        for (name, count) in [("spare_shards", 1), ("config_nodes", 1), ("shard_proxies", shard_proxies)] {
+            store["database"][name] = count.into();
+        }
+        let faults = json!([
+            {"at_ms": 0, "do": {"delay": {"from": {"nodes": ["db-config-1"]}, "to": {"nodes": [late]}, "extra": {"constant_ms": 60}}}},
+            {"at_ms": 100, "do": {"split": {"shard": 1, "at": "20"}}},
+        ]);
+        let session = run(scenario(&file(store, &[("count", "SELECT COUNT(*) FROM videos")], faults)));
+        let run = &session.clusters()[0];
+        let tally = run.request_tally(0).unwrap();
+        assert_eq!(run.shard_map(part(run, "db")).unwrap().serving_shards().count(), 5);
+        assert!(tally.latencies.count() > 250);
+        assert_eq!(tally.rows_examined, 400 * tally.latencies.count(), "{late}, {shard_proxies}");
+    }
+}

@@ -4,13 +4,13 @@ use super::consensus::Answer;
 use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
-use crate::query_proxy::gather::answer_with_rows;
+use crate::query_proxy::gather::{answer_with_rows, range_read};
 use crate::shard_map::{KeyRange, Sharding};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_tables::data::Shard;
 use faultline_tables::execution::Targets;
 use faultline_tables::plan::Reach;
-use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy};
+use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy, Versioned};
 use faultline_workload::statements::{Reply, query_of, rows_examined};
 use faultline_workload::tally::Tally;
 
@@ -260,13 +260,17 @@ impl MySql {
                 self.load_pages(PendingQuery { request: second, ..query }, ctx);
             }
             kind if kind.has_rows() => {
+                let mut result = Versioned::default();
                 let rows = match kind {
-                    _ if let Some(rows) = self.answer_query(&request) => rows,
+                    _ if let Some(rows) = self.answer_query(&request) => {
+                        result = if query.is_direct() { result } else { range_read(self.range) };
+                        rows
+                    }
                     OperationKind::Top => self.top(usize::from(request.rows)),
                     OperationKind::SelectTop => self.top_counts(&request),
                     _ => self.scan(&request),
                 };
-                let response = Response { served_by, ..Response::ok(request.id, Default::default(), 0) };
+                let response = Response { served_by, ..Response::ok(request.id, result, 0) };
                 self.reply_with_rows(&query, response, rows, ctx);
             }
             _ => {

@@ -9,7 +9,8 @@
 //! join reads a row, and then the row that the first one refers to.
 //!
 //! A query on declared tables goes to the shards that its shard key names, or else to all shards (scatter-gather). The proxy
-//! then merges, sorts and limits their rows. If one shard fails, the whole query fails.
+//! then merges, sorts and limits their rows. If one shard fails, the whole query fails. If keys move between
+//! shards meanwhile, the proxy asks again.
 //!
 //! Each query carries its deadline. The wait before a retry grows exponentially and varies at random (jitter), and a budget
 //! limits the retries. Each shard has a circuit breaker. A buffer keeps writes while a shard has no primary or hands keys
@@ -49,8 +50,12 @@ use decisions::Decisions;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::retry::{RetryBudget, RetryDecision, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_tables::plan::Reach;
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
-use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome, Request, Response};
+use faultline_workload::operation::{
+    Cause, OperationId, OperationKind, Outcome, Request, Response, Versioned,
+};
+use faultline_workload::statements::reach_of;
 use faultline_workload::transaction::TransactionId;
 use gather::{Gathered, answer_with_rows};
 use std::collections::{BTreeMap, VecDeque};
@@ -249,7 +254,11 @@ impl QueryProxy {
         };
         query.round = query.round.wrapping_add(1);
         query.failure = None;
-        query.gathered = Gathered::default();
+        let reach = self.settings.keys.catalog().and_then(|catalog| reach_of(catalog, &query.request));
+        query.gathered = match reach {
+            Some(Reach::Some | Reach::Lookup | Reach::Every) => Gathered::by(&self.map),
+            _ => Gathered::default(),
+        };
         let (request, round, joined) = (query.request, query.round, query.joined);
         let shards: Vec<u16> = match request.kind {
             OperationKind::Top | OperationKind::SelectTop => {
@@ -385,8 +394,12 @@ impl QueryProxy {
                 query.joined = true;
                 self.begin(part.query, 0, ctx);
             }
+            _ if query.gathered.is_of_other_range(part.shard, &response) => {
+                self.handle_failure(part, Outcome::Failed(Cause::StaleMap), ctx);
+            }
             kind if kind.has_rows() => {
                 query.gathered.add(rows);
+                let response = Response { result: Versioned::default(), ..response };
                 (query.gathered.shards, query.gathered.last) = (query.gathered.shards + 1, Some(response));
                 query.open_parts -= 1;
                 self.finish_gathering(part.query, ctx);

@@ -13,7 +13,7 @@ use faultline_engine::custody::Report;
 use faultline_engine::random::mix;
 use faultline_tables::catalog::{Catalog, RouteId, RoutePlace};
 use faultline_tables::execution::{Arguments, NO_ROWS, Query, Seed, Tuple};
-use faultline_tables::plan::{Change, Statement};
+use faultline_tables::plan::{Change, Reach, Statement};
 use faultline_tables::schema::Store;
 use faultline_tables::writes::WrittenRow;
 use std::rc::Rc;
@@ -74,6 +74,11 @@ pub(super) fn decode(catalog: &Catalog, request: &Request) -> Option<(RouteId, S
 /// Returns the route of a request that is a query.
 pub fn route_of(query: &Request) -> RouteId {
     RouteId(query.rows - 1)
+}
+
+/// Returns which shards a request asks, or `None` if it is no query.
+pub fn reach_of(catalog: &Catalog, request: &Request) -> Option<Reach> {
+    decode(catalog, request).map(|(route, ..)| catalog.route(route).reach)
 }
 
 /// Returns the query that a request sends, or `None` if it is something else.
