@@ -7,7 +7,7 @@
 //! Memory grows with the copies that were written, and with the writes of the last minute.
 
 use faultline_engine::{SimDuration, SimTime};
-use faultline_workload::operation::{KeyId, OperationId};
+use faultline_workload::operation::{DERIVED, KeyId, OperationId};
 use std::collections::{BTreeMap, VecDeque};
 
 /// How long after it was sent a write is still expected to be stored.
@@ -29,6 +29,8 @@ struct State {
     copy: Stored,
     /// When the copy last began to differ from its source.
     since: SimTime,
+    /// The source's last write, with its attempt, and when it was stored.
+    last: (u64, SimTime),
 }
 
 #[derive(Clone, Default)]
@@ -45,16 +47,19 @@ impl CopiedRows {
         while let Some((_, old)) = self.sent.pop_front_if(|(at, _)| now.since(*at) > EXPECTED_FOR) {
             self.expected.remove(&old);
         }
-        for write in [source, by] {
+        let (source, by) = (first_attempt(source), first_attempt(by));
+        // Workers repeat a write that was stored long before.
+        for write in [source, by].into_iter().skip(usize::from(by & DERIVED != 0)) {
             self.expected.insert((write, (key, source_key)), source);
             self.sent.push_back((now, (write, (key, source_key))));
         }
     }
 
-    pub fn stored(&mut self, write: u64, version: u64, now: SimTime) {
-        let write = OperationId(write).in_attempt(0).0;
+    pub fn stored(&mut self, (id, key): (u64, KeyId), version: u64, now: SimTime) {
+        let write = first_attempt(id);
+        let links = (write, (0, 0))..=(write, (KeyId::MAX, KeyId::MAX));
         for ((_, link), source) in
-            self.expected.extract_if((write, (0, 0))..=(write, (KeyId::MAX, KeyId::MAX)), |_, _| true)
+            self.expected.extract_if(links, |(_, link), _| link.0 == key || link.1 == key)
         {
             let state = self.states.entry(link).or_default();
             if state.source.source == state.copy.source {
@@ -63,6 +68,7 @@ impl CopiedRows {
             let own = if write == source { &mut state.source } else { &mut state.copy };
             if version >= own.version {
                 *own = Stored { source, version };
+                state.last = if write == source { (id, now) } else { state.last };
             }
         }
     }
@@ -82,9 +88,16 @@ impl CopiedRows {
         state.source.source != state.copy.source && self.expected.range(ahead).next().is_none()
     }
 
-    /// Returns how many copies have differed from their source since before some time.
-    pub fn wrong_since_before(&self, time: SimTime) -> u64 {
-        self.states.iter().filter(|((key, _), state)| state.since < time && self.differs(*key, state)).count()
-            as u64
+    /// Returns how many copies differ from a source that was last written before some time. Writes that are still
+    /// on their way to workers do not count.
+    pub fn wrong_since_before(&self, time: SimTime, is_on_its_way: impl Fn(u64) -> bool) -> u64 {
+        let is_wrong = |((key, _), state): &(&Link, &State)| {
+            state.last.1 < time && self.differs(*key, state) && !is_on_its_way(state.last.0)
+        };
+        self.states.iter().filter(is_wrong).count() as u64
     }
+}
+
+fn first_attempt(write: u64) -> u64 {
+    OperationId(write).in_attempt(0).0
 }

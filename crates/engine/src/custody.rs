@@ -132,7 +132,7 @@ pub enum Report {
         rows_examined: u64,
     },
     /// A client has sent the write `source` of the row `source_key`, which the write `by` repeats in the index
-    /// entry or copy `key`.
+    /// entry or copy `key`. If workers will repeat it, `by` is `source`, and they report it again with their own write.
     Owes {
         source: u64,
         source_key: u32,

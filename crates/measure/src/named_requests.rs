@@ -74,7 +74,7 @@ impl NamedRequests {
             Report::Owes { source, source_key, by, key } => {
                 self.copies.owes((source, source_key), (by, key), now)
             }
-            Report::Stored { write, version, .. } => self.copies.stored(write.id, version, now),
+            Report::Stored { write, version, .. } => self.copies.stored((write.id, write.key), version, now),
             Report::ReadCopy { request, key, version, invoked_ns } => {
                 if let Some(age) = self.copies.outdated_for(key, version, SimTime(invoked_ns)) {
                     self.tally(request).outdated_for.record(age);

@@ -10,6 +10,7 @@
 use crate::view_promises::unjudged_views;
 use crate::waiting::count_waiting_requests;
 use faultline_cluster::run::ClusterRun;
+use faultline_engine::SimDuration;
 use faultline_scenario::design::{Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
@@ -147,6 +148,15 @@ pub(crate) fn unjudged_results(run: &ClusterRun) -> Option<Unjudged> {
         "promise.unjudged.results",
         count = faultline_measure::written::whole(count)
     )))
+}
+
+/// Describes the reads of copies that workers had left outdated for longer than a limit. The other checkers compare
+/// a row only with the writes to that row, so they do not see these.
+pub(crate) fn unjudged_copy_reads(run: &ClusterRun, limit: SimDuration) -> Option<Unjudged> {
+    let catalog = run.catalog().filter(|catalog| !catalog.deferred.is_empty())?;
+    let tallies = (0..catalog.deferred.start).filter_map(|request| run.request_tally(request));
+    let count: u64 = tallies.map(|tally| tally.outdated_for.count_above(limit)).sum();
+    (count > 0).then(|| Unjudged::because(text!("promise.unjudged.copy-reads", count)))
 }
 
 /// Describes the secondary leaderless stores of counters, whose losses go undetected while their rows are

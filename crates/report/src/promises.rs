@@ -24,8 +24,8 @@
 
 use crate::copies::CopiesReport;
 use crate::coverage::{
-    Unjudged, unjudged_ages, unjudged_chains, unjudged_copies, unjudged_counters, unjudged_events,
-    unjudged_reads, unjudged_results, unjudged_sums, unjudged_transactions, unjudged_writes,
+    Unjudged, unjudged_ages, unjudged_chains, unjudged_copies, unjudged_copy_reads, unjudged_counters,
+    unjudged_events, unjudged_reads, unjudged_results, unjudged_sums, unjudged_transactions, unjudged_writes,
     unrecorded_operations,
 };
 use crate::linearize::{Linearized, linearize};
@@ -36,6 +36,7 @@ use faultline_check::dependencies::Level;
 use faultline_check::violation::{Broken, Violation};
 use faultline_cluster::copies::CopyNow;
 use faultline_cluster::run::ClusterRun;
+use faultline_engine::SimDuration;
 use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
@@ -221,12 +222,12 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Optio
         {
             Some(counters)
         }
-        Promise::NeverOlderThan { .. } => {
-            Unjudged::in_run(run, unjudged_reads).or_else(|| unjudged_results(run))
-        }
-        Promise::Linearizable => {
-            Unjudged::in_run(run, unrecorded_operations).or_else(|| unjudged_results(run))
-        }
+        Promise::NeverOlderThan { ms } => Unjudged::in_run(run, unjudged_reads)
+            .or_else(|| unjudged_results(run))
+            .or_else(|| unjudged_copy_reads(run, SimDuration::from_ms_f64(ms))),
+        Promise::Linearizable => Unjudged::in_run(run, unrecorded_operations)
+            .or_else(|| unjudged_results(run))
+            .or_else(|| unjudged_copy_reads(run, SimDuration::ZERO)),
         Promise::Serializable
         | Promise::SnapshotIsolation
         | Promise::TotalUnchanged

@@ -6,7 +6,9 @@
 pub use crate::requests::are_statements;
 
 use crate::additions::Extensible;
-use crate::design::{Content, Design};
+use crate::design::{Content, Design, Wire};
+use crate::kind::Kind;
+use crate::meaning::Meaning;
 use crate::schema::{RequestSection, Scenario, ShardRange, SqlSection, WorkloadSection};
 use crate::script::Script;
 use faultline_query::trial::Shards;
@@ -153,8 +155,11 @@ pub fn catalog(design: &Design, scenario: &Scenario, first_key: u32) -> Option<C
         let texts = scripted_statements(&stores, workload, text);
         Some(plan_literally(&data, &texts).expect("the statements are valid"))
     });
-    let plans = workload.requests.iter().map(plan).chain(scripted).collect();
-    let mut catalog = Catalog::new(data, plans, first_key);
+    let (mut plans, mut deferred) =
+        (Vec::from_iter(workload.requests.iter().map(plan).chain(scripted)), Vec::new());
+    let is_deferred = |source, holder| workers_copy(design, workload, data.table(source), data.table(holder));
+    plans.iter_mut().flatten().for_each(|plan| plan.defer(&data, is_deferred, &mut deferred));
+    let mut catalog = Catalog::new(data, plans, deferred, first_key);
     catalog.requests = workload.requests.keys().cloned().collect();
     let is_written_later = |table: &Table| {
         let kind = kind_of(design, workload, table).and_then(|kind| design.kinds(workload).nth(kind));
@@ -164,6 +169,25 @@ pub fn catalog(design: &Design, scenario: &Scenario, first_key: u32) -> Option<C
     };
     catalog.checks_existence = !catalog.data.schema.tables.iter().any(is_written_later);
     Some(catalog)
+}
+
+/// Returns whether workers that are wired like this write the index entries and copies in the wire's store.
+pub fn is_for_copies(wire: &Wire) -> bool {
+    wire.meaning == Meaning::Derives && wire.fan_out.is_none() && wire.into.is_none()
+}
+
+/// Returns whether workers hear of the writes to a source table, and write its copies in another table or, if the
+/// two are the same, its global indexes.
+pub fn workers_copy(design: &Design, workload: &WorkloadSection, source: &Table, holder: &Table) -> bool {
+    let kind = || kind_of(design, workload, source).and_then(|kind| design.kinds(workload).nth(kind));
+    design.wires_to(holder.part).filter(|wire| is_for_copies(wire)).any(|wire| {
+        kind().is_some_and(|kind| {
+            design.carries(wire, kind)
+                && design
+                    .written_from_parts(design.parts_of(Kind::Users), kind, |_| true)
+                    .contains(&wire.from)
+        })
+    })
 }
 
 /// Returns the kind of data, by its index in the design, whose wires carry a table's rows: one whose source of truth

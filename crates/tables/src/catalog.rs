@@ -5,6 +5,7 @@ use crate::execution::{Query, Seed, Tuple};
 use crate::plan::{Plan, Route};
 use crate::writes::Segment;
 use std::fmt;
+use std::ops::Range;
 
 /// Identifies a route among all plans of a catalog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,8 +22,11 @@ pub struct RoutePlace {
 /// What every node of a design knows about its tables, as if all statements had been prepared before the run.
 pub struct Catalog {
     pub data: Data,
-    /// The plan of each named request, then those of a script's statements. `None` for a request of plain steps.
+    /// The plan of each named request, then those of a script's statements, then those that are
+    /// [deferred](Plan::defer) to workers. `None` for a request of plain steps.
     pub plans: Vec<Option<Plan>>,
+    /// The indexes of the deferred plans.
+    pub deferred: Range<usize>,
     /// The names of the requests, one for each of the first plans.
     pub requests: Vec<String>,
     /// Whether `UPDATE` and `DELETE` skip a deleted row. Workers would retry such a write for ever.
@@ -47,7 +51,9 @@ impl PartialEq for Catalog {
 
 impl Catalog {
     /// Creates a catalog whose keys begin at `first_key`. Only the tables that a statement names get keys.
-    pub fn new(data: Data, plans: Vec<Option<Plan>>, first_key: u32) -> Catalog {
+    pub fn new(data: Data, mut plans: Vec<Option<Plan>>, later: Vec<Plan>, first_key: u32) -> Catalog {
+        let deferred = plans.len()..plans.len() + later.len();
+        plans.extend(later.into_iter().map(Some));
         let (mut segments, mut routes, mut end) = (Vec::new(), Vec::new(), first_key);
         let statements = || plans.iter().flatten().flat_map(|plan| &plan.statements);
         for (table, declared) in data.schema.tables.iter().enumerate() {
@@ -64,12 +70,12 @@ impl Catalog {
                 routes.extend((0..own.routes.len()).map(|route| RoutePlace { plan, statement, route }));
             }
         }
-        Catalog { data, plans, requests: Vec::new(), checks_existence: true, segments, end, routes }
+        Catalog { data, plans, deferred, requests: Vec::new(), checks_existence: true, segments, end, routes }
     }
 
     /// Returns the keys of all rows and index entries.
     #[inline]
-    pub fn keys(&self) -> std::ops::Range<u32> {
+    pub fn keys(&self) -> Range<u32> {
         self.segments.first().map_or(self.end, |(first, _)| *first)..self.end
     }
 

@@ -206,6 +206,8 @@ pub struct Write {
     pub global_indexes: Vec<usize>,
     /// The copies of the whole table whose rows change too.
     pub copied_tables: Vec<usize>,
+    /// If workers write further index entries or copies, the number of their plan among the catalog's deferred ones.
+    pub deferred: Option<usize>,
 }
 
 #[derive(Clone, Debug)]

@@ -6,11 +6,15 @@ use faultline_query::cures::{Cure, cures};
 use faultline_query::explanation::{amount, explain, simplifications};
 use faultline_query::trial::{Cost, Shards, mean_costs};
 use faultline_query::{QueryError, Skipped, StoreText, plan_request, read_stores, read_tables};
+use faultline_scenario::design::Design;
 use faultline_scenario::draft::with_defaults;
+use faultline_scenario::idle::without_idle;
 use faultline_scenario::schema::PartSection;
-use faultline_scenario::tables::{are_statements, shards_of, simulated, store_of};
+use faultline_scenario::tables::{
+    are_statements, declared, shards_of, simulated, store_of, stores_of, workers_copy,
+};
 use faultline_tables::data::Data;
-use faultline_tables::plan::{Plan, Reach};
+use faultline_tables::plan::{Plan, Reach, Statement};
 use faultline_tables::schema::Store;
 use faultline_texts::text;
 use serde_json::{Value, json};
@@ -96,6 +100,7 @@ impl DesignModel {
             part,
         });
         let tables = read_stores(&Vec::from_iter(texts)).map(simulated);
+        let by_workers = copied_by_workers(scenario, cluster, design).unwrap_or_default();
         let request = |(name, request): (&String, &Value)| {
             let steps = strings(&request["steps"]);
             let mut texts =
@@ -107,7 +112,13 @@ impl DesignModel {
                 _ if texts.is_empty() => Answer::Plain(steps.join(", ").replace('_', " ")),
                 Err(_) => Answer::Unknown,
                 Ok((_, Err((_, error)))) => Answer::Refused(error),
-                Ok((data, Ok(plan))) => {
+                Ok((data, Ok(mut plan))) => {
+                    let names = |source, holder| [source, holder].map(|table| data.table(table).name.clone());
+                    plan.defer(
+                        data,
+                        |source, holder| by_workers.contains(&names(source, holder)),
+                        &mut Vec::new(),
+                    );
                     let (_, cost) = mean_costs(data, &plan, &|part| stores[part].shards.clone());
                     Answer::Planned(plan, cost)
                 }
@@ -177,15 +188,28 @@ impl DesignModel {
     /// Returns the sentences that explain a request's plan.
     pub fn sentences(&self, request: &RequestModel) -> Vec<String> {
         let (Some(data), Some(plan)) = (self.data(), request.plan()) else { return Vec::new() };
-        plan.statements
-            .iter()
-            .flat_map(|statement| explain(data, statement, Cost::default()).sentences)
-            .collect()
+        let of_statement = |statement: &Statement| {
+            let deferred = statement.write.as_ref().and_then(|write| write.deferred);
+            let later = deferred.map(|_| text!("tables.by-workers").to_string());
+            explain(data, statement, Cost::default()).sentences.into_iter().chain(later)
+        };
+        plan.statements.iter().flat_map(of_statement).collect()
     }
 
     pub fn cures(&self, request: &RequestModel) -> Vec<Cure> {
         self.data().map(|data| cures(data, &request.texts)).unwrap_or_default()
     }
+}
+
+/// Returns the names of each source table and each table whose copies of it the design's workers write.
+fn copied_by_workers(scenario: &Value, cluster: usize, drawn: &Value) -> Option<Vec<[String; 2]>> {
+    drawn["parts"].as_object()?.values().find(|part| part.get("workers").is_some())?;
+    let scenario = without_idle(scenario).ok()?.0;
+    let design = Design::of(scenario.clusters.get(cluster)?);
+    let tables = declared(&stores_of(&design)).ok()?.schema.tables;
+    let pairs = tables.iter().flat_map(|source| tables.iter().map(move |holder| [source, holder]));
+    let pairs = pairs.filter(|[source, holder]| workers_copy(&design, &scenario.workload, source, holder));
+    Some(pairs.map(|pair| pair.map(|table| table.name.clone())).collect())
 }
 
 impl StoreModel {

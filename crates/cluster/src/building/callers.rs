@@ -2,7 +2,7 @@
 
 use super::aggregation::{aggregation, slots_before};
 use super::app_settings::{app_settings, ingest_settings};
-use super::consumer_settings::{connector_settings, consumer_settings};
+use super::consumer_settings::{connector_settings, consumer_settings, copies_in};
 use super::front_settings::{balancer_settings, cache_settings, with_takeover};
 use super::part_settings::{
     autoscaler_settings, edge_settings, index_settings, memory_settings, queue_settings, third_party_settings,
@@ -100,7 +100,8 @@ pub(super) fn role(plan: &Plan, (node, slot): (NodeId, NodeSlot), setup: &Setup)
             Role::Broker(Box::new(Broker::new(Rc::clone(log), slot.post.numbers().1 as usize - 1)))
         }
         Setup::Workers(settings) => {
-            Role::Consumer(Box::new(Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region())))
+            let consumer = Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region());
+            Role::Consumer(Box::new(consumer.with_copies_in(copies_in(plan, slot.part.into()))))
         }
         Setup::Aggregator(aggregation, _) if slot.post == NodeRole::ObjectStore => Role::ObjectStore(
             Box::new(ObjectStore::new(Rc::clone(&aggregation.settings.object_store), slots(), 0)),

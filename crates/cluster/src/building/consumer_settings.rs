@@ -9,12 +9,13 @@ use super::world::{Plan, Setup};
 use faultline_engine::{Distribution, SimDuration};
 use faultline_event_log::settings::Acks;
 use faultline_front::settings::{CommitPolicy, ConsumerSettings, Delivery, Source};
-use faultline_scenario::design::{Content, Wire};
+use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::requests::rows_by_kind;
 use faultline_scenario::schema::{self, WorkersSection};
+use faultline_scenario::tables::is_for_copies;
 use std::rc::Rc;
 
 pub(super) fn consumer_settings(
@@ -47,14 +48,8 @@ pub(super) fn connector_settings(plan: &Plan, database: usize, stores: &[Option<
     settings(plan, database, source, &WorkersSection::default(), stores)
 }
 
-fn settings(
-    plan: &Plan,
-    part: usize,
-    source: Source,
-    workers: &WorkersSection,
-    stores: &[Option<Setup>],
-) -> ConsumerSettings {
-    let design = plan.design;
+/// Returns the wires from which a consumer reads, and those to which it writes.
+fn wires_of(design: &Design, part: usize) -> (Vec<&Wire>, Vec<&Wire>) {
     let wires = design.called_by(part).filter(|wire| wire.meaning != Meaning::Archives);
     let (read, mut written): (Vec<&Wire>, Vec<&Wire>) =
         wires.partition(|wire| wire.meaning == Meaning::Reads);
@@ -63,6 +58,26 @@ fn settings(
         let main = design.sum_stores(part).first().copied();
         written.sort_by_key(|wire| (Some(wire.to) != main, wire.meaning == Meaning::Invalidates));
     }
+    (read, written)
+}
+
+/// Returns, for each call of some workers, the part whose index entries and copies it writes.
+pub(super) fn copies_in(plan: &Plan, part: usize) -> Vec<Option<usize>> {
+    let Some(catalog) = plan.data.catalog() else { return Vec::new() };
+    let has_tables = |store: usize| catalog.data.schema.tables.iter().any(|table| table.part == store);
+    let calls = calls(plan, &wires_of(plan.design, part).1);
+    calls.iter().map(|(wire, _)| (is_for_copies(wire) && has_tables(wire.to)).then_some(wire.to)).collect()
+}
+
+fn settings(
+    plan: &Plan,
+    part: usize,
+    source: Source,
+    workers: &WorkersSection,
+    stores: &[Option<Setup>],
+) -> ConsumerSettings {
+    let design = plan.design;
+    let (read, written) = wires_of(design, part);
     let is_of_log = matches!(source, Source::Log(_));
     let orders = is_of_log && design.is_writer(part);
     let timeout = ms(workers.write_timeout_ms);

@@ -183,10 +183,8 @@ impl Diagnostics {
         if counts.lost_writes > 0 {
             self.observe_losses(simulation);
         }
-        if let Some(requests) = &simulation.watcher.requests {
-            let outdated = requests.copies.wrong_since_before(SimTime(now.0.saturating_sub(self.timeout.0)));
-            simulation.watcher.harm.notice_outdated_copies(now, outdated);
-        }
+        let outdated = simulation.watcher.wrong_copies(SimTime(now.0.saturating_sub(self.timeout.0)));
+        simulation.watcher.harm.notice_outdated_copies(now, outdated);
         let slow = slowest.into_iter().flatten().filter_map(|sample| self.unusually_slow(simulation, sample));
         let slow = Vec::from_iter(slow);
         for data in 0..simulation.blueprint().traffic.data.count() {

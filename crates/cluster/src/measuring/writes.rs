@@ -152,6 +152,13 @@ impl Watcher {
         }
     }
 
+    /// Returns how many index entries and copies lack a write from before some time, and will not get it from workers.
+    pub(crate) fn wrong_copies(&self, before: SimTime) -> u64 {
+        let is_on_its_way =
+            |write| self.writes.as_ref().is_some_and(|writes| writes.ledger.awaits_derived_rows(write));
+        self.requests.as_ref().map_or(0, |requests| requests.copies.wrong_since_before(before, is_on_its_way))
+    }
+
     /// Records an acknowledged write. Returns the loss if the write is already lost; the caller must report
     /// it.
     #[inline]

@@ -19,24 +19,17 @@ impl ClusterRun {
     }
 
     /// Returns how many index entries and copies have differed from their source for longer than users wait.
+    /// Those that workers have yet to write are not counted.
     #[doc(hidden)]
     pub fn wrong_copies(&self) -> u64 {
         let before = SimTime(self.world().now().0.saturating_sub(self.request_timeout().0));
-        self.simulation
-            .watcher
-            .requests
-            .as_ref()
-            .map_or(0, |requests| requests.copies.wrong_since_before(before))
+        self.simulation.watcher.wrong_copies(before)
     }
 
     /// Returns how many index entries and copies differ from their source now, however briefly.
     #[doc(hidden)]
     pub fn outdated_copies(&self) -> u64 {
-        self.simulation
-            .watcher
-            .requests
-            .as_ref()
-            .map_or(0, |requests| requests.copies.wrong_since_before(SimTime::MAX))
+        self.simulation.watcher.wrong_copies(SimTime::MAX)
     }
 
     /// Returns the size of all tables and indexes on all nodes, in GB.

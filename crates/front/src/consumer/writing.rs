@@ -5,11 +5,21 @@ use super::{Consumer, PartitionPhase, PartitionState, TROUBLE_AFTER};
 use crate::counted::{conclude, offer};
 use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
 use crate::publishers::Published;
-use crate::settings::{CommitPolicy, Delivery, Source};
+use crate::settings::{CommitPolicy, ConsumerSettings, Delivery, Source};
+use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_event_log::message::LogTimer;
 use faultline_event_log::producer::DeliveryOutcome;
 use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response};
+use faultline_workload::statements::deferred_calls;
+
+impl PartitionState {
+    /// Returns the next request to the current store for an event.
+    fn request(&self, settings: &ConsumerSettings, event: Request) -> Request {
+        let copying = self.copying.get(usize::from(self.calls_done)).copied();
+        copying.unwrap_or_else(|| settings.request_for(self.store, event, self.calls_done))
+    }
+}
 
 impl Consumer {
     /// Starts processing the first event of a partition, or queues the partition if the single thread is
@@ -75,8 +85,27 @@ impl Consumer {
         } else if event.is_malformed() {
             return self.store_failed(partition, Outcome::Failed(Cause::ServerError), ctx);
         }
-        let (calls_done, mut request) =
-            (part.calls_done, settings.request_for(store_index, event, part.calls_done));
+        if part.calls_done == 0 {
+            part.copying.clear();
+            if let Some(catalog) =
+                settings.data.catalog().filter(|catalog| catalog.keys().contains(&event.key))
+                && let Some(Some(store)) = self.copies_in.get(store_index)
+            {
+                part.copying = deferred_calls(catalog, &event, *store);
+                if part.copying.is_empty() {
+                    return self.on_written(partition, ctx);
+                }
+            }
+        }
+        let (calls_done, mut request) = (part.calls_done, part.request(settings, event));
+        if !part.copying.is_empty() && request.is_write() {
+            ctx.report(Report::Owes {
+                source: event.value,
+                source_key: event.key,
+                by: request.value,
+                key: request.key,
+            });
+        }
         if let Some(channel) = settings.counted_at(store_index, &event) {
             if part.offered_at == 0 {
                 offer(channel, &mut request, ctx);
@@ -130,7 +159,7 @@ impl Consumer {
         match self.settings.message_for(part.store, &event) {
             Some(message) => ctx.send(route.node(endpoint), message),
             None => {
-                let request = self.settings.request_for(part.store, event, part.calls_done);
+                let request = part.request(&self.settings, event);
                 let after =
                     self.settings.counted_at(part.store, &event).map_or(request.after, |_| part.offered_at);
                 route.send(endpoint, Request { after, ..request }, ctx);
@@ -235,6 +264,7 @@ impl Consumer {
         let (calls, is_reported) = match delivery {
             Delivery::Write { is_reported } => (1, *is_reported),
             Delivery::Replicate => (1, true),
+            Delivery::Derive { .. } if !part.copying.is_empty() => (part.copying.len() as u16, true),
             Delivery::Derive { rows, .. } => (*rows, true),
             Delivery::Invalidate if way.topology.owners.is_none() => (way.endpoints.len() as u16, false),
             Delivery::Invalidate

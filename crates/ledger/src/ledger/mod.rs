@@ -276,6 +276,14 @@ impl WriteLedger {
             .any(|(index, copy)| copy.part == part && applied >> index & 1 == 1)
     }
 
+    /// Returns whether workers have yet to derive rows from a write.
+    #[doc(hidden)]
+    pub fn awaits_derived_rows(&self, write: u64) -> bool {
+        let due = self.deliveries.as_ref().map_or(0, |all| all.due_at(write));
+        let mut copies = self.plan.copies.iter().enumerate();
+        copies.any(|(index, copy)| copy.copying == Copying::DerivedRows && due >> index & 1 == 1)
+    }
+
     /// Returns the delivery counts of a derived copy, by its index in the plan.
     pub fn copy(&self, copy: usize) -> CopyCounts {
         let counts = self.deliveries.as_ref().map(|deliveries| deliveries.counts(copy)).unwrap_or_default();

@@ -86,6 +86,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::Edge(edge) => edge.on_selected(selected, ctx),
             Role::Cache(cache) => cache.on_selected(from, selected, ctx),
             Role::Service(service) => service.on_selected(from, selected, ctx),
+            Role::Consumer(consumer) => consumer.on_response(from, &selected.response, ctx),
             _ => {}
         },
         Message::Sql(message) => on_sql_message(role, from, message, ctx),

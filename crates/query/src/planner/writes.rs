@@ -57,7 +57,15 @@ pub fn plan(bound: &Bound) -> Result<Statement, QueryError> {
     let is_by_key =
         matches!(found.reach, Reach::One | Reach::Some) && (parsed.verb == Verb::Insert || lists_keys);
     statement.routes.extend(searches_for_copies(bound, &set)?);
-    let write = Write { change, columns: set, is_by_key, local_indexes, global_indexes, copied_tables };
+    let write = Write {
+        change,
+        columns: set,
+        is_by_key,
+        local_indexes,
+        global_indexes,
+        copied_tables,
+        deferred: None,
+    };
     Ok(Statement { write: Some(write), ..statement })
 }
 

@@ -375,3 +375,75 @@ fn a_scatter_sees_each_row_once_while_a_shard_splits() {
         assert_eq!(tally.rows_examined, 400 * tally.latencies.count(), "{late}, {shard_proxies}");
     }
 }
+
+/// Returns the report of a run in which workers hear of each write, from the database's binlog or from the service.
+fn with_workers(store: Value, teller: &str, statement: &str, fault: Option<Value>) -> Value {
+    let slow = json!({"at_ms": 0, "do": {"delay": {"from": {"parts": ["db"]}, "to": {"parts": ["app"]}, "extra": {"constant_ms": 60}}}});
+    let stop = json!({"at_ms": 2_500, "do": {"load_spike": {"factor": 0.0001}}});
+    let watch = ("watch", "SELECT channel_name FROM videos WHERE id = ?");
+    let mut file =
+        file(store, &[("write", statement), watch], [slow, stop].into_iter().chain(fault).collect());
+    (file["duration_ms"], file["workload"]["timeout_ms"]) = (8_000.into(), 2_000.into());
+    file["checks"] =
+        json!({"promises": ["stores-agree", "no-acknowledged-write-lost", "never-older-than:1ms"]});
+    let design = &mut file["clusters"][0]["design"];
+    (design["parts"]["log"], design["parts"]["workers"]) = (json!({"event_log": {}}), json!({"workers": {}}));
+    design["parts"]["app"]["service"]["nodes"] = 1.into();
+    design["wires"] =
+        json!([["people", "app"], ["app", "db"], [teller, "log"], ["log", "workers"], ["workers", "db"]]);
+    if teller == "app" {
+        design["wires"][2] = json!({"from": "app", "to": "log", "as": "notify"});
+    }
+    let session = run(scenario(&file));
+    json!(RunReport::of(&session, None, None).detailed(&session))
+}
+
+#[test]
+fn workers_write_the_copies_later_and_a_binlog_carries_them_over_a_crash() {
+    let rename = "UPDATE channels SET name = ? WHERE id = ?";
+    let verdicts = |report: &Value| {
+        [0, 1, 2].map(|check| report["checks"][check]["verdict"].as_str().unwrap().to_string())
+    };
+    let wrong = |report: &Value| number(&report["clusters"][0], "/tables/wrong_copies");
+    let crash = || Some(on_node(2_500, "kill", "app-service-1"));
+    for (store, teller) in
+        [(database(VIDEOS), "db"), (database(VIDEOS), "app"), (json!({"ring": {"tables": VIDEOS}}), "app")]
+    {
+        let report = with_workers(store.clone(), teller, rename, None);
+        let own = &report["clusters"][0];
+        assert_eq!(number(own, "/requests/write/rows_written"), 1.0);
+        assert!(number(own, "/requests/watch/stale_copy_reads") > 0.0);
+        assert_eq!(
+            verdicts(&report),
+            ["kept", "kept", "undecided"],
+            "{store}, {teller}: {}",
+            report["checks"]
+        );
+        let crashed = with_workers(store.clone(), teller, rename, crash());
+        assert_eq!(wrong(&crashed) > 0.0, teller == "app", "{store}, {teller}");
+        assert_eq!(verdicts(&crashed)[0] == "broken", teller == "app", "{}", crashed["checks"]);
+    }
+    let stopped = json!({"at_ms": 0, "do": {"kill": {"nodes": {"parts": ["workers"]}}}});
+    let behind = with_workers(database(VIDEOS), "db", rename, Some(stopped));
+    assert!(
+        wrong(&behind) == 0.0 && number(&behind["clusters"][0], "/requests/watch/stale_copy_reads") > 50.0
+    );
+}
+
+#[test]
+fn workers_keep_a_global_index_for_the_writes_that_change_it() {
+    let tables = VIDEOS.to_string() + "CREATE GLOBAL INDEX ON videos (title);";
+    let stored = |statement: &str| {
+        let report = with_workers(database(&tables), "db", statement, None);
+        assert_eq!(report["checks"][0]["verdict"], "kept", "{statement}: {}", report["checks"]);
+        number(&report["clusters"][0], "/events")
+    };
+    let unindexed = stored("UPDATE videos SET channel_id = ? WHERE id = ?");
+    for statement in [
+        "UPDATE videos SET title = ? WHERE id = ?",
+        "UPDATE videos SET title = title + 1 WHERE id = ?",
+        "DELETE FROM videos WHERE id = ?",
+    ] {
+        assert!(stored(statement) > unindexed + 500.0, "{statement}");
+    }
+}

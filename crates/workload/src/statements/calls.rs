@@ -2,20 +2,25 @@
 //!
 //! A query is a `Select` whose key belongs to a table. `rows` is its route's id plus one, `value` has the seed of
 //! its parameters, and `operand` and the top of `value` have the rows that earlier routes found. A write of a table's
-//! row on sharded SQL has a flag and the number of changed local indexes in `after`.
+//! row on sharded SQL has a flag and the number of changed local indexes in `after`. If workers have to
+//! write copies of the row, its size is larger by the number of their plan plus one. That stands for the list of changed
+//! columns in a change event, and is the one field that survives a binlog.
 
 use super::CALLS_MAX;
 use crate::client_event::Completed;
-use crate::operation::{Number, Operand, OperationId, OperationKind, Precondition, Request, Versioned};
+use crate::operation::{
+    DERIVED, KeyId, Number, Operand, OperationId, OperationKind, Precondition, Request, Versioned,
+};
 use crate::program::{Instruction, Program, Verb};
 use crate::steps::Steps;
 use faultline_engine::custody::Report;
 use faultline_engine::random::mix;
 use faultline_tables::catalog::{Catalog, RouteId, RoutePlace};
+use faultline_tables::data::RowNumber;
 use faultline_tables::execution::{Arguments, NO_ROWS, Query, Seed, Tuple};
-use faultline_tables::plan::{Change, Reach, Statement};
-use faultline_tables::schema::Store;
-use faultline_tables::writes::WrittenRow;
+use faultline_tables::plan::{Change, Purpose, Reach, Statement};
+use faultline_tables::schema::{Store, Table};
+use faultline_tables::writes::{Segment, WrittenRow};
 use std::rc::Rc;
 
 const ROW_BITS: u32 = 15;
@@ -155,6 +160,59 @@ pub fn expand(catalog: &Catalog, plan: usize, seed: Seed, first: OperationId) ->
     Expansion { steps: Steps(calls.list.into(), program), copies: calls.copies, is_too_large }
 }
 
+/// Returns the deferred plan that a write of a table's row calls for, and the row.
+fn deferred_plan(catalog: &Catalog, write: &Request) -> Option<(usize, RowNumber)> {
+    let is_of_table = |(segment, _): &(Segment, RowNumber)| segment.index.is_none() && write.is_write();
+    let (segment, row) = catalog.row_of(write.key).filter(is_of_table)?;
+    let size =
+        if write.kind == OperationKind::Delete { 0 } else { catalog.data.table(segment.table).row_bytes() };
+    let plan = catalog.deferred.clone().nth(write.bytes.checked_sub(size + 1)? as usize)?;
+    (catalog.plan(plan).statements[0].sources[0] == segment.table).then_some((plan, row))
+}
+
+/// Returns the index entries and copies that workers have to write for a write, each with its segment.
+fn deferred_writes(catalog: &Catalog, write: &Request) -> Vec<(Segment, KeyId)> {
+    let Some((plan, row)) = deferred_plan(catalog, write) else { return Vec::new() };
+    let (plan, data) = (catalog.plan(plan), &catalog.data);
+    let written = plan.statements[0].with_copies(data, &plan.arguments(data, Seed(0)), &[row]);
+    written[1..].iter().map(|copy| (copy.segment, catalog.first_key(copy.segment) + copy.row)).collect()
+}
+
+/// Returns the calls that workers make to one store when they hear of a write: the queries that find the row's
+/// copies, and the writes of those and of its index entries. They all have the event's id.
+pub fn deferred_calls(catalog: &Catalog, event: &Request, part: usize) -> Vec<Request> {
+    let Some((plan, row)) = deferred_plan(catalog, event) else { return Vec::new() };
+    let (routes, is_here) =
+        (&catalog.plan(plan).statements[0].routes, |table| catalog.data.table(table).part == part);
+    let searches = (0..routes.len()).skip_while(|route| routes[*route].purpose != Purpose::Rows).skip(1);
+    let search = |route: usize| {
+        let route = catalog.route_id(RoutePlace { plan, statement: 0, route });
+        call(catalog, route, &catalog.query(route, Seed(0), [row, 0, 0]), event.id, false)
+    };
+    let write = |(segment, key): (Segment, KeyId)| {
+        let table = catalog.data.table(segment.table);
+        let (kind, operand, bytes) = match event.operand {
+            _ if event.kind == OperationKind::Delete => (OperationKind::Delete, Operand::None, 0),
+            Operand::Set(number) | Operand::Add(number) => {
+                (OperationKind::Write, Operand::Set(number), bytes_of(table, segment))
+            }
+            _ => (OperationKind::Write, Operand::Set(0), bytes_of(table, segment)),
+        };
+        let after = if table.store == Store::Ring { 0 } else { IS_TABLE_ROW };
+        Request { operand, after, value: event.value | DERIVED, ..Request::point(event.id, kind, key, bytes) }
+    };
+    let writes = deferred_writes(catalog, event).into_iter().filter(|(segment, _)| is_here(segment.table));
+    searches
+        .filter(|route| is_here(routes[*route].steps[0].table))
+        .map(search)
+        .chain(writes.map(write))
+        .collect()
+}
+
+fn bytes_of(table: &Table, segment: Segment) -> u32 {
+    segment.index.map_or_else(|| table.row_bytes(), |index| table.entry_bytes(&table.indexes[index]))
+}
+
 fn instruction(call: &Request) -> Instruction {
     let verb = match call.kind {
         OperationKind::Begin => Verb::Begin,
@@ -188,9 +246,7 @@ impl Calls<'_> {
             .clamp(Number::MIN.into(), Number::MAX.into()) as Number;
         for &WrittenRow { segment, row, source } in rows {
             let (table, key) = (data.table(segment.table), self.catalog.first_key(segment) + row);
-            let bytes = segment
-                .index
-                .map_or_else(|| table.row_bytes(), |index| table.entry_bytes(&table.indexes[index]));
+            let bytes = bytes_of(table, segment);
             let (kind, operand, bytes) = match write.change {
                 Change::Delete => (OperationKind::Delete, Operand::None, 0),
                 Change::Add(amount) if table.store != Store::Ring => {
@@ -198,6 +254,7 @@ impl Calls<'_> {
                 }
                 _ => (OperationKind::Write, Operand::Set(number), bytes),
             };
+            let bytes = bytes + write.deferred.filter(|_| source.is_none()).map_or(0, |plan| plan as u32 + 1);
             let mut call = Request { operand, ..Request::point(self.next_id(), kind, key, bytes) };
             if table.store != Store::Ring {
                 call.after =
@@ -217,6 +274,14 @@ impl Calls<'_> {
                 by: call.id.0,
                 key,
             }));
+            for (_, key) in deferred_writes(self.catalog, &call) {
+                self.copies.push(Report::Owes {
+                    source: call.id.0,
+                    source_key: call.key,
+                    by: call.id.0,
+                    key,
+                });
+            }
             self.list.push(call);
         }
     }

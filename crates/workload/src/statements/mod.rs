@@ -11,7 +11,9 @@ mod join;
 mod reply;
 pub(crate) mod values;
 
-pub use calls::{Expansion, expand, local_indexes_written, plan_of, query_of, reach_of, route_of};
+pub use calls::{
+    Expansion, deferred_calls, expand, local_indexes_written, plan_of, query_of, reach_of, route_of,
+};
 pub(crate) use calls::{is_of_table_row, marked_with_plan};
 pub use join::Join;
 pub use reply::{Reply, ReturnedRow, Work, rows_examined};
