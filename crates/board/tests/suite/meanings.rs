@@ -29,6 +29,18 @@ fn a_cache_stays_a_store_when_its_service_calls_another_service() {
 }
 
 #[test]
+fn a_second_service_is_consulted_until_it_gets_a_store() {
+    let parts = "people=users api=service data=service gateway=service ring=ring db=database pg=database";
+    let mut sheet = Sheet::of(parts, "people>api api>data data>ring api>gateway");
+    assert_eq!(sheet.does("api", "gateway"), "consult");
+    assert_eq!(sheet.wire("gateway", "db").len(), 1);
+    assert_eq!(sheet.does("api", "gateway"), "own_data");
+    assert!(sheet.choose("api", "gateway", "consult"));
+    sheet.wire("gateway", "pg");
+    assert_eq!(sheet.does("api", "gateway"), "consult");
+}
+
+#[test]
 fn a_store_behind_a_cache_changes_that_wire_and_the_board_says_so() {
     let mut sheet = Sheet::of("people=users app=service memory=cache db=database", "people>app app>memory");
     assert_eq!(
@@ -108,7 +120,7 @@ fn stores_keep_data_of_their_own_once_a_kind_is_named() {
 fn the_paths_point_out_a_stale_copy_a_write_without_a_store_and_an_idle_part() {
     let parts = "people=users app=service db=database index=search_index other=service spare=database";
     let mut sheet = Sheet::of(parts, "people>app app>db app>index app>other");
-    assert!(sheet.choose("app", "index", "search"));
+    assert!(sheet.choose("app", "index", "search") && sheet.choose("app", "other", "own_data"));
     let (design, flows) = sheet.flows();
     let place = |key: &str| design.parts.iter().position(|part| part.key == key).unwrap();
     let gaps =

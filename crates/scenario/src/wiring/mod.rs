@@ -128,6 +128,25 @@ impl Wiring {
 
     /// Adds a wire, with its likeliest meaning unless it states one, and adapts the others to it.
     pub fn adding(&self, wire: WireSection) -> Wiring {
+        let mut wiring = self.with_likeliest(wire);
+        // A second service is consulted for as long as it calls nothing. Its first wire suggests another meaning.
+        for (place, wire) in self.design.wires.iter().enumerate() {
+            if self.design.kind_of(wire.from) == Kind::Service
+                && wire.meaning == Meaning::Consults
+                && self.leads_nowhere(wire.to)
+                && !wiring.leads_nowhere(wire.to)
+            {
+                let mut choices =
+                    wiring.candidates(place).into_iter().map(|choice| wiring.with(place, choice));
+                let was_sensible = wiring.sensible();
+                let likeliest = choices.find(|other| other.is_as_sensible(&was_sensible));
+                wiring = likeliest.unwrap_or(wiring);
+            }
+        }
+        wiring
+    }
+
+    fn with_likeliest(&self, wire: WireSection) -> Wiring {
         let (new, is_stated) =
             (self.wires().len(), wire.meaning.is_some() || wire.on.is_some() || wire.share.is_some());
         let was_sensible = [self.sensible(), vec![true]].concat();

@@ -32,9 +32,10 @@ impl Wiring {
                 }
             }
             (Kind::Service, Kind::Service | Kind::LoadBalancer) => {
-                let (first, last) =
-                    ([As(Asks), As(OwnData), Choice::Reads, Choice::Writes], [As(Consults), As(Notifies)]);
-                [&first[..], &[Choice::Searches], &last].concat()
+                let routes = [As(OwnData), Choice::Reads, Choice::Writes, Choice::Searches];
+                let mut all = [&[As(Asks)], &routes[..], &[As(Notifies)]].concat();
+                all.insert(if self.leads_nowhere(head) { 1 } else { 1 + routes.len() }, As(Consults));
+                all
             }
             (Kind::Service, Kind::Cache) if design.reads_through(head) => vec![As(Asks), Choice::Reads],
             (Kind::Service, Kind::Cache) => vec![As(Caches), Choice::Reads, As(Stores), As(Counts)],
@@ -243,6 +244,13 @@ impl Wiring {
     fn is_narrowed(&self, wire: &Wire) -> bool {
         let place = self.design.wires.iter().position(|other| std::ptr::eq(other, wire));
         wire.share.is_some() || place.is_some_and(|place| !self.drawn.wires[place].data.is_empty())
+    }
+
+    /// Returns whether the requests to a part end at services that call nothing.
+    pub(super) fn leads_nowhere(&self, part: usize) -> bool {
+        let design = &self.design;
+        let mut behind = design.reach(part, |wire| wire.meaning.asks()).into_iter();
+        behind.all(|part| !design.is_store(part) && design.called_by(part).all(|wire| wire.meaning.asks()))
     }
 
     /// Returns whether all requests to a part end at services that only search.
