@@ -11,7 +11,7 @@ use faultline_tables::schema::{Column, ColumnId, CopiedColumn, Index, Schema, St
 use faultline_texts_core::text;
 
 /// A column with fewer values would leave shards empty.
-const ROUTING_VALUES_MIN: u64 = 16;
+pub(crate) const ROUTING_VALUES_MIN: u64 = 16;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum CureKind {
@@ -43,7 +43,7 @@ pub fn cures(data: &Data, texts: &[String]) -> Vec<Cure> {
         let mut found = Vec::from_iter(planned.iter().flat_map(|statement| of_keys(&data.schema, statement)));
         if let [select @ statements::Statement { verb: Verb::Select, .. }] = &parsed[..] {
             let rewritten = copied_column(&data.schema, select, planned.first())
-                .or_else(|| query_table(&data.schema, select, planned.first()));
+                .or_else(|| query_table(data, select, planned.first()));
             found.extend(rewritten.map(|(cure, select)| {
                 let mut texts = texts.to_vec();
                 texts[place] = print::select(&select);
@@ -274,9 +274,10 @@ fn copied_column(
     })
 }
 
-/// Copies a ring's table under the key that a query needs: its equalities, then its order or its range.
+/// Copies a ring's table under the key that a query needs: its equalities, then its order or its range. The query
+/// filters within its partition for a range that this key cannot serve.
 fn query_table(
-    schema: &Schema,
+    Data { schema, scale, .. }: &Data,
     select: &statements::Statement,
     plan: Option<&Statement>,
 ) -> Option<(Cure, statements::Statement)> {
@@ -332,7 +333,7 @@ fn query_table(
         .chain((2..).map(|number| format!("{stem}_{number}")))
         .find(|name| schema.find(name).is_none())?;
     existing.into_iter().for_each(|(_, own)| copy.name.clone_from(&own.name));
-    let mut select = statements::Statement { allows_filtering: false, ..select.clone() };
+    let mut select = select.clone();
     let is_qualified = print::select(&select).contains('.');
     select.sources[0] = statements::Source {
         table: Name { text: copy.name.clone(), line: 1 },
@@ -343,6 +344,12 @@ fn query_table(
     } else {
         text!("cure.query-table", table = copy.name)
     };
-    let add = |schema: &mut Schema| schema.tables.extend(existing.is_none().then_some(copy));
-    Some((changed(schema, table, (CureKind::QueryTable, title), add), select))
+    let mut cured = schema.clone();
+    cured.tables.extend(existing.is_none().then_some(copy));
+    let cured = Data::new(cured, *scale);
+    let select = [false, true]
+        .map(|allows_filtering| statements::Statement { allows_filtering, ..select.clone() })
+        .into_iter()
+        .find(|select| plan_request(&cured, &[print::select(select)]).is_ok())?;
+    Some((changed(&cured.schema, table, (CureKind::QueryTable, title), |_| {}), select))
 }

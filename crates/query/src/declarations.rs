@@ -61,6 +61,9 @@ pub fn read_stores(stores: &[StoreText]) -> Result<Declared, (usize, QueryError)
     for table in 0..builder.declared.schema.tables.len() {
         builder.settle_keys(table).map_err(|error| builder.in_store(table, error))?;
     }
+    for (table, names) in std::mem::take(&mut builder.foreign_keys) {
+        builder.index_foreign_key(table, names).map_err(|error| builder.in_store(table, error))?;
+    }
     let links = std::mem::take(&mut builder.links);
     let (references, copies): (Vec<&Link>, Vec<&Link>) =
         links.iter().partition(|link| link.kind == LinkKind::Reference);
@@ -94,6 +97,8 @@ struct Builder {
     /// The line of each table's declaration.
     lines: Vec<usize>,
     links: Vec<Link>,
+    /// The `FOREIGN KEY` clauses within `CREATE TABLE`, each with its table.
+    foreign_keys: Vec<(usize, Vec<Name>)>,
 }
 
 impl Builder {
@@ -127,6 +132,11 @@ impl Builder {
                 Declaration::Skipped(what) => self.skip(first, &what),
                 Declaration::Table { name, is_reference, items } => {
                     let table = self.add_table(store, name, is_reference)?;
+                    for item in &items {
+                        if let Item::ForeignKey(names) = item {
+                            self.foreign_keys.push((table, names.clone()));
+                        }
+                    }
                     self.add_items(table, items, comments)?;
                 }
                 Declaration::Addition { table, items } => match self.declared.schema.find(&table.text) {
@@ -231,7 +241,7 @@ impl Builder {
     fn add_constraint(&mut self, table: usize, item: Item) -> Result<(), QueryError> {
         let own = &mut self.declared.schema.tables[table];
         match item {
-            Item::Column(_) => {}
+            Item::Column(_) | Item::ForeignKey(_) => {}
             Item::Skipped(line, what) => self.skip(line, what),
             Item::PrimaryKey(names) if !own.primary_key.is_empty() => {
                 return Err(QueryError::invalid(names[0].line, text!("sql.twice", name = "PRIMARY KEY")));
@@ -254,7 +264,12 @@ impl Builder {
                         return Err(QueryError::invalid(line, text!("sql.ring.global-index")));
                     }
                     Store::Ring if is_unique || columns.len() > 1 => {
-                        self.skip(line, text!("sql.skipped.ring-index"))
+                        // The ring does not enforce it, but the rows stay what they are in SQL.
+                        let first = &mut own.columns[columns[0]];
+                        if columns.len() == 1 && !first.is_sized {
+                            (first.values, first.is_sized) = (own.rows, true);
+                        }
+                        self.skip(line, text!("sql.skipped.ring-index"));
                     }
                     _ => {
                         let name = name.map_or_else(|| index_name(own, &columns), |name| name.text);
@@ -269,6 +284,21 @@ impl Builder {
             }
         }
         Ok(())
+    }
+
+    /// Adds an index for a foreign key unless one begins with its columns, as InnoDB does. It adds none for
+    /// `REFERENCES` after a column. Neither does PostgreSQL, whose dumps declare foreign keys in `ALTER TABLE`.
+    fn index_foreign_key(&mut self, table: usize, names: Vec<Name>) -> Result<(), QueryError> {
+        let own = &self.declared.schema.tables[table];
+        let columns = key_of(own, &names)?;
+        let local = own.indexes.iter().filter(|index| !index.is_global).map(|index| &index.columns);
+        if own.store == Store::Ring || local.chain([&own.primary_key]).any(|key| key.starts_with(&columns)) {
+            return Ok(());
+        }
+        self.add_constraint(
+            table,
+            Item::Index { name: None, columns: names, is_unique: false, is_global: false },
+        )
     }
 
     /// Applies the default shard key. On a ring, it moves the partition key to the front of the primary key.
@@ -428,7 +458,9 @@ fn column_of(item: &ColumnItem) -> Column {
         (ColumnKind::Text, length.map_or(100, |length| length.div_ceil(2).min(10_000)))
     } else if has(&["uuid"]) {
         (ColumnKind::Number, 16)
-    } else if is_flag || item.values.is_some() {
+    } else if is_flag {
+        (ColumnKind::Flag, 1)
+    } else if item.values.is_some() {
         (ColumnKind::Number, 1)
     } else {
         (ColumnKind::Number, if has(&["int", "serial", "float"]) && !has(&["big"]) { 4 } else { 8 })

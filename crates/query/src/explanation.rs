@@ -1,9 +1,12 @@
 //! What a plan does and why, as data and in sentences.
 
+use crate::cures::ROUTING_VALUES_MIN;
 use crate::trial::Cost;
 use faultline_quantity::Unit;
 use faultline_tables::data::Data;
-use faultline_tables::plan::{Access, Change, Purpose, Reach, Route, Statement, Step};
+use faultline_tables::plan::{
+    Access, Change, Condition, Purpose, Reach, Route, Statement, Step, Test, Value,
+};
 use faultline_tables::schema::{Store, Table};
 use faultline_texts_core::{separator, text};
 use serde::Serialize;
@@ -75,11 +78,13 @@ pub fn explain(data: &Data, statement: &Statement, cost: Cost) -> Explanation {
         let sentences = &mut explanation.sentences;
         sentences.extend(per_row.then(|| text!("query.per-row", tables = tables.join(separator()))));
         sentences.push(reach_sentence(data, statement, route, lookup.as_deref()));
+        sentences.extend(few_keys(routing_table(data, route)));
         sentences
             .extend((tables.len() > 1).then(|| text!("query.co-located", tables = tables.join(separator()))));
         for step in route.steps.iter().filter(|_| !is_insert) {
             let table = data.table(step.table);
             sentences.push(access_sentence(table, step));
+            sentences.extend(step.seek.iter().chain(&step.filters).find_map(|own| absent_value(data, own)));
             explanation.reads.push(TableRead {
                 table: table.name.clone(),
                 index: index_name(table, step).map(String::from),
@@ -148,6 +153,29 @@ fn reach_sentence(data: &Data, statement: &Statement, route: &Route, lookup: Opt
         (Reach::Some, _) => text!("query.some", table, key),
         (Reach::Every, _) => text!("query.every", table, key),
     }
+}
+
+/// Warns of a shard key with too few values to spread a large table.
+fn few_keys(table: &Table) -> Option<String> {
+    let count =
+        table.shard_key.iter().fold(1, |count: u64, key| count.saturating_mul(table.columns[*key].values));
+    let is_spread = table.store != Store::Unsharded && !table.shard_key.is_empty();
+    (is_spread && count < ROUTING_VALUES_MIN && table.rows >= 100 * count).then(|| {
+        text!("query.few-keys", table = table.name, count, rows = amount((table.rows / count) as f64))
+    })
+}
+
+/// Warns of an equality with a number that its column does not have.
+fn absent_value(data: &Data, Condition { field, test, .. }: &Condition) -> Option<String> {
+    let (Test::Equal(Value::Constant(value)), own) = (test, &data.table(field.table).columns[field.column])
+    else {
+        return None;
+    };
+    let (least, most) = (own.least(), own.least() + own.values as i64 - 1);
+    let is_in_a_row =
+        || data.column(field.table, field.column).iter().any(|other| i64::from(*other) == *value);
+    (!(least..=most).contains(value) && !is_in_a_row())
+        .then(|| text!("query.absent-value", column = own.name, least, most = amount(most as f64)))
 }
 
 fn index_name<'t>(table: &'t Table, step: &Step) -> Option<&'t str> {

@@ -37,6 +37,11 @@ impl Shards {
     }
 }
 
+/// Identifies a partition of a ring's table. Partitions of different tables can have the same token.
+pub fn partition(table: usize, placement: Placement) -> i64 {
+    placement.token ^ mix(table as u64) as i64
+}
+
 /// What one request does. Rows are counted as in the declared tables.
 #[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Cost {
@@ -59,13 +64,15 @@ pub struct Cost {
 #[derive(Clone, Debug, Default)]
 pub struct Trial {
     pub cost: Cost,
-    /// The shards that are asked, each with its store's part. On a ring, the tokens of the partitions.
+    /// The shards that are asked, each with its store's part. On a ring, the [`partition`]s.
     pub asked: BTreeSet<(usize, i64)>,
     pub rows: Vec<(Tuple, Vec<Option<i64>>)>,
     pub written: Vec<WrittenRow>,
     /// What each route did on each shard that it asked, by the route's index and the shard. On a ring, the second
-    /// number is a partition's token, and the rows are counted for the first one.
+    /// number is a [`partition`], and the rows are counted for the first one.
     pub legs: BTreeMap<(usize, i64), Leg>,
+    /// For each route, how many queries on the declared tables one of its queries stands for.
+    pub weights: Vec<f64>,
     /// The simulated rows that were visited.
     visits: u64,
 }
@@ -124,7 +131,7 @@ impl Trial {
             let (segment, table) = (written.segment, data.table(written.segment.table));
             let placement = data.placement(segment.table, segment.index, written.row);
             let shard = if table.store == Store::Ring {
-                placement.token
+                partition(segment.table, placement)
             } else {
                 shards(table.part).of(table.store, placement) as i64
             };
@@ -149,7 +156,7 @@ impl Trial {
                 returned.clamp(0.0, output.limit.map_or(f64::MAX, |limit| limit as f64));
         }
         trial.cost.shards = trial.asked.len() as f64;
-        trial
+        Trial { weights, ..trial }
     }
 
     fn count(&mut self, place: (usize, i64), examined: u64) {
@@ -163,7 +170,7 @@ impl Trial {
         let shard_of = |placement: Placement| shards.of(table.store, placement);
         let asked: BTreeSet<i64> = match query.targets() {
             Targets::Owners(placements) if query.is_on_ring() => {
-                placements.iter().map(|placement| placement.token).collect()
+                placements.iter().map(|placement| partition(query.route.steps[0].table, *placement)).collect()
             }
             Targets::Owners(placements) => {
                 placements.into_iter().map(|placement| shard_of(placement) as i64).collect()

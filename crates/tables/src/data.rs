@@ -255,21 +255,23 @@ impl Data {
         }
         let is_skewed = declared.is_skewed && !own.is_unique(column);
         let value_at = |position: u32| quantile(position, rows, domain, is_skewed);
-        match (own.primary_key.iter().position(|key| *key == column), declared.copy) {
+        let from_one: Vec<u32> = match (own.primary_key.iter().position(|key| *key == column), declared.copy)
+        {
             (Some(0), _) => (0..rows).map(value_at).collect(),
             (Some(place), _) => self.count_within_prefix(table, place),
             (None, Some(copy)) if !own.is_unique(column) => {
                 let ColumnId { table: source, column: original } = copy.of;
                 let originals = self.column(source, original);
-                let of_key = |key: &u32| originals[(*key as usize - 1) % originals.len()];
-                self.column(table, copy.by).iter().map(of_key).collect()
+                let of_key = |key: &u32| originals[(*key as usize).saturating_sub(1) % originals.len()];
+                return self.column(table, copy.by).iter().map(of_key).collect();
             }
             _ if domain >= rows.into() && !is_skewed => (0..rows).map(value_at).collect(),
             _ => {
                 let step = shuffle_step(rows, column);
                 (1..=u64::from(rows)).map(|row| value_at((row * step % u64::from(rows)) as u32)).collect()
             }
-        }
+        };
+        from_one.into_iter().map(|value| value - 1 + declared.least() as u32).collect()
     }
 
     /// Generates the column at some place of the primary key, other than the first. The last one makes the key

@@ -46,7 +46,7 @@ pub struct Column {
     pub kind: ColumnKind,
     /// The size of a typical value.
     pub bytes: u32,
-    /// The number of distinct values. They run from 1.
+    /// The number of distinct values. They run from [`Column::least`].
     pub values: u64,
     /// Whether a comment gave the number of values, instead of a default.
     pub is_sized: bool,
@@ -61,6 +61,8 @@ pub struct Column {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ColumnKind {
     Number,
+    /// `BOOLEAN`, or MySQL's `TINYINT(1)`.
+    Flag,
     Text,
     /// A CQL counter.
     Counter,
@@ -100,6 +102,13 @@ impl Schema {
 
     pub fn column(&self, id: ColumnId) -> &Column {
         &self.tables[id.table].columns[id.column]
+    }
+}
+
+impl Column {
+    /// Returns the first value: 0 for a flag, and otherwise 1.
+    pub fn least(&self) -> i64 {
+        i64::from(self.kind != ColumnKind::Flag || self.values != 2)
     }
 }
 

@@ -3,7 +3,7 @@
 use super::model::{DesignModel, RequestModel};
 use faultline_engine::random::mix;
 use faultline_query::explanation::amount;
-use faultline_query::trial::Trial;
+use faultline_query::trial::{Trial, partition};
 use faultline_tables::execution::Seed;
 use faultline_tables::plan::{Purpose, Reach};
 use faultline_tables::schema::Store;
@@ -21,7 +21,7 @@ pub struct Stop {
     pub visits: Vec<(usize, String)>,
 }
 
-/// Stands for all nodes of a ring, in the place of a partition's token.
+/// Stands for all nodes of a ring, in the place of a partition.
 const WHOLE_RING: i64 = i64::MIN;
 
 impl DesignModel {
@@ -41,11 +41,13 @@ impl DesignModel {
                     _ => Vec::from_iter(route.steps.iter().map(|step| data.table(step.table).name.as_str()))
                         .join(" + "),
                 };
+                let declared = |simulated: f64| (simulated * trial.weights[*index]).round().max(1.0);
                 let mut words = match leg.rows_examined {
                     0 => text!("tables.way.asks", names),
-                    rows => text!("tables.way.examines", count = amount(rows as f64), names),
+                    rows => text!("tables.way.examines", count = amount(declared(rows as f64)), names),
                 };
-                words.extend((leg.queries > 1).then(|| text!("tables.way.queries", count = leg.queries)));
+                let queries = declared(leg.queries.into());
+                words.extend((queries > 1.0).then(|| text!("tables.way.queries", count = amount(queries))));
                 let is_everywhere = table.store == Store::Ring && route.reach == Reach::Every;
                 visits
                     .entry((table.part, if is_everywhere { WHOLE_RING } else { *shard }))
@@ -60,7 +62,11 @@ impl DesignModel {
                     let placement = data.placement(segment.table, segment.index, row.row);
                     let shard = self.stores[table.part].shards.of(table.store, placement) as i64;
                     *counts
-                        .entry(if table.store == Store::Ring { placement.token } else { shard })
+                        .entry(if table.store == Store::Ring {
+                            partition(segment.table, placement)
+                        } else {
+                            shard
+                        })
                         .or_default() += 1;
                 }
                 step += 1;

@@ -162,16 +162,21 @@ impl Bound<'_> {
         [self.data.table(table).columns[column].values as f64, self.data.domain(table, column) as f64]
     }
 
+    fn least(&self, field: Field) -> i64 {
+        self.data.table(field.table).columns[field.column].least()
+    }
+
     /// Returns the declared value that a literal stands for. A text picks one, by its last word if that is a number.
     fn literal(&self, operand: &Operand, field: Field) -> Option<i64> {
+        let least = self.least(field);
         match operand {
             Operand::Number(number) => Some(*number),
             Operand::Text(text) => {
                 let (values, last) = (self.domains(field)[0] as u64, text.rsplit(' ').next().unwrap_or(text));
-                let named = last.parse().ok().filter(|value| (1..=values).contains(value));
-                Some(named.unwrap_or_else(|| hash(text) % values + 1) as i64)
+                let named = last.parse().ok().filter(|value| (least..least + values as i64).contains(value));
+                Some(named.unwrap_or_else(|| (hash(text) % values) as i64 + least))
             }
-            Operand::Null => Some(0),
+            Operand::Null => Some(least - 1),
             Operand::Column(_) | Operand::Parameter(_) => None,
         }
     }
@@ -262,6 +267,7 @@ impl Bound<'_> {
                 let scaled =
                     if declared == simulated || parameters.takes_numbers_literally { end } else { scaled };
                 let share = |end: f64, values: f64| {
+                    let end = end + (1 - self.least(field)) as f64;
                     (if is_low { values - end + 1.0 } else { end } / values).clamp(0.0, 1.0)
                 };
                 let mut shares = [share(end, declared), share(scaled, simulated)];

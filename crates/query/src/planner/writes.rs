@@ -77,7 +77,7 @@ pub fn insertion(bound: &Bound) -> Result<Statement, QueryError> {
         _ => Reach::Some,
     };
     let nothing =
-        Condition { field: bound.field_of(0, 0), test: Test::Equal(Value::Constant(0)), shares: [0.0; 2] };
+        Condition { field: bound.field_of(0, 0), test: Test::Equal(Value::Constant(-1)), shares: [0.0; 2] };
     let choice = Choice::seeking(0, Access::PrimaryKey, vec![SortColumn::ascending(0)], vec![nothing]);
     let routes = vec![route(
         bound,

@@ -378,8 +378,7 @@ fn operand(input: &mut Input) -> Parsed<Operand> {
         Kind::Text => Operand::Text(token.text.to_string()),
         Kind::Parameter => Operand::Parameter(token.text.to_string()),
         _ if token.is("NULL") || token.is("DEFAULT") => Operand::Null,
-        // Values run from 1, so these are the two values of a boolean column.
-        _ if token.is("FALSE") || token.is("TRUE") => Operand::Number(1 + i64::from(token.is("TRUE"))),
+        _ if token.is("FALSE") || token.is("TRUE") => Operand::Number(token.is("TRUE").into()),
         _ if token.is("CURRENT_TIMESTAMP") => Operand::Parameter("?".to_string()),
         Kind::Word if is_call && input.get(2).is_some_and(|inside| inside.is(")")) => {
             *input = &input[2..];

@@ -41,6 +41,8 @@ pub enum Item {
         table: Name,
         to: Option<Name>,
     },
+    /// The columns of a `FOREIGN KEY` clause, which also gives a [`Item::Reference`] for each.
+    ForeignKey(Vec<Name>),
     /// `CLUSTERING ORDER BY (… DESC)`.
     Descending(Name),
     Skipped(usize, &'static str),
@@ -288,7 +290,7 @@ fn item(input: &mut Input) -> Parsed<Vec<Item>> {
     } else if accept(input, "FOREIGN KEY") {
         let columns = enclosed(input, name)?;
         require(input, "REFERENCES")?;
-        references(input, columns)?
+        references(input, columns.clone())?.into_iter().chain([Item::ForeignKey(columns)]).collect()
     } else if begins_with(input, &["CHECK (", "EXCLUDE USING", "FULLTEXT", "SPATIAL"]) {
         vec![Item::Skipped(at, if input[0].is("CHECK") { "CHECK" } else { text!("sql.skipped.index") })]
     } else if is_index(input) {

@@ -3,6 +3,7 @@
 use crate::{data, explained};
 use faultline_query::cures::{CureKind, cures};
 use faultline_query::trial::Cost;
+use faultline_tables::data::Data;
 use faultline_tables::schema::Store;
 
 const TABLES: &str = "
@@ -64,4 +65,34 @@ fn a_read_by_the_primary_key_needs_no_cure() {
     for store in [Store::HashShards, Store::Ring] {
         assert_eq!(cured(store, "SELECT * FROM videos WHERE id = ?"), []);
     }
+}
+
+const STORIES: &str = "CREATE TABLE stories ( -- 4000 rows
+  id INT PRIMARY KEY, slug TEXT UNIQUE, gone BOOLEAN, score INT, heat INT
+);";
+
+/// Returns the tables and the statement of a query's only cure on a ring.
+fn on_ring(statement: &str) -> (Data, String) {
+    let [cure] = &cures(&data(STORIES, Store::Ring), &[statement.to_string()])[..] else {
+        panic!("{statement}")
+    };
+    (data(&cure.tables, Store::Ring), cure.statements.as_ref().unwrap()[0].clone())
+}
+
+#[test]
+fn a_table_for_a_query_filters_for_a_range_that_its_order_hides() {
+    let (data, statement) =
+        on_ring("SELECT id FROM stories WHERE gone = FALSE AND score > 9 ORDER BY heat LIMIT 5");
+    let plan = explained(&data, &statement).unwrap();
+    assert_eq!((plan.cost.shards, plan.cost.rows_returned), (1.0, 5.0));
+    assert!(plan.sentences.iter().any(|sentence| sentence.contains("only 2 values, with 2,000 rows each")));
+    let refused = ["SELECT id FROM stories WHERE gone = 1 AND score <> 9".to_string()];
+    assert_eq!(cures(&data, &refused), []);
+}
+
+#[test]
+fn a_unique_column_stays_unique_on_a_ring_and_its_table_has_partitions_of_its_own() {
+    let (data, statement) = on_ring("SELECT * FROM stories WHERE slug = ?");
+    assert_eq!(explained(&data, &statement).unwrap().cost.rows_examined, 1.0);
+    assert_eq!(explained(&data, "UPDATE stories SET score = 1 WHERE id = 7").unwrap().cost.shards, 2.0);
 }

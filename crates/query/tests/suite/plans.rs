@@ -133,3 +133,42 @@ fn a_key_is_offered_as_a_shard_key_before_other_columns_and_a_flag_never() {
     assert_eq!(keys("author_id = ? AND state IN (1, 2)"), ["Shard posts by author_id"]);
     assert_eq!(keys("is_local = 1"), [""; 0]);
 }
+
+#[test]
+fn a_flag_is_zero_or_one_and_a_value_that_no_row_has_is_pointed_out() {
+    let data =
+        data("CREATE TABLE t (id INT PRIMARY KEY, gone TINYINT(1), n INT); -- 1000 rows", Store::HashShards);
+    for (condition, rows) in [
+        ("gone = 0", 500.0),
+        ("gone = FALSE", 500.0),
+        ("gone = TRUE", 500.0),
+        ("gone = '0'", 500.0),
+        ("gone < 1", 500.0),
+        ("gone >= 0", 1000.0),
+        ("gone = 0 AND gone = TRUE", 0.0),
+        ("gone = 2", 0.0),
+        ("n = 0", 0.0),
+    ] {
+        let plan = explained(&data, &format!("SELECT id FROM t WHERE {condition}")).unwrap();
+        assert_eq!(plan.cost.rows_returned, rows, "{condition}");
+        let is_pointed_out = plan.sentences.iter().any(|sentence| sentence.starts_with("No row has"));
+        assert_eq!(is_pointed_out, ["gone = 2", "n = 0"].contains(&condition), "{condition}");
+    }
+}
+
+#[test]
+fn a_foreign_key_gets_an_index_where_mysql_gives_it_one() {
+    let key = "FOREIGN KEY (a) REFERENCES u (id)";
+    for (rest, indexes) in [
+        (format!(", {key})"), 1),
+        (format!(", KEY (a, id), {key})"), 1),
+        (format!(", {key}); CREATE INDEX i ON t (a)"), 1),
+        (format!(", KEY (id, a), {key})"), 2),
+        (format!("); ALTER TABLE ONLY t ADD CONSTRAINT c {key}"), 0),
+        (" REFERENCES u)".to_string(), 0),
+    ] {
+        let text =
+            format!("CREATE TABLE u (id INT PRIMARY KEY); CREATE TABLE t (id INT PRIMARY KEY, a INT{rest};");
+        assert_eq!(data(&text, Store::HashShards).table(1).indexes.len(), indexes, "{text}");
+    }
+}
