@@ -40,6 +40,9 @@ test("a scan is marked, and its index opens beside the original with its figures
   await page.locator("#tables-statements").fill("SELECT total FROM orders WHERE customer_id = ?");
   await shows(cell(page, "sales", 1), /1 of 4 shards/);
   await shows(cell(page, "sales", 0), /All 4 shards/);
+  await opened.takeScreenshot("tables-differ");
+  await press(page, "Use these in all designs");
+  await shows(cell(page, "sales", 0), /1 of 4 shards/);
   opened.assertNoProblems();
   await opened.close();
 });

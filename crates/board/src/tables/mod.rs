@@ -11,8 +11,8 @@ use crate::data::kind;
 use crate::drawing::{fields, inner};
 use crate::{Drawing, Kind, NAME_CHARS_MAX, duplicate_design, rename_design};
 use faultline_query::cures::Cure;
+use faultline_query::outline;
 use faultline_query::print::quoted;
-use faultline_query::{outline, plan_request};
 use faultline_scenario::limits::SHARDS_MAX;
 use faultline_scenario::tables::{are_statements, needs_proxy};
 use faultline_texts::text;
@@ -102,6 +102,12 @@ pub fn set_statements(
     }
 }
 
+/// Makes all designs answer a request with the same statements.
+pub fn share_statements(scenario: &mut Value, name: &str, texts: &[String]) {
+    retain_statements(scenario, None, |other| other != name);
+    scenario["workload"]["requests"][name]["steps"] = json!(texts);
+}
+
 /// Returns whether a scenario can have named requests. A counting service has its own.
 pub fn takes_requests(scenario: &Value) -> bool {
     let counts =
@@ -122,10 +128,7 @@ pub fn add_request(scenario: &mut Value, store: &StoreId) -> Option<String> {
     let texts = [format!("SELECT * FROM {} {rest}", quoted(&table.name))];
     let mut names = (1..).map(|number| format!("query-{number}"));
     let name = names.find(|name| scenario["workload"]["requests"].get(name).is_none())?;
-    let can_plan = |cluster| {
-        DesignModel::of(scenario, cluster).data().is_some_and(|data| plan_request(data, &texts).is_ok())
-    };
-    let steps = if (0..designs(scenario)).all(can_plan) {
+    let steps = if (0..designs(scenario)).all(|cluster| DesignModel::of(scenario, cluster).can_plan(&texts)) {
         json!(texts)
     } else {
         json!([plain_step(scenario, false)])

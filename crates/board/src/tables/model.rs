@@ -144,6 +144,10 @@ impl DesignModel {
         self.requests.iter().find(|request| request.name == name)
     }
 
+    pub fn can_plan(&self, texts: &[String]) -> bool {
+        self.data().is_some_and(|data| plan_request(data, texts).is_ok())
+    }
+
     /// Returns what the simulation of these tables leaves out.
     pub fn simplifications(&self) -> Vec<String> {
         self.data().filter(|data| !data.schema.tables.is_empty()).map(simplifications).unwrap_or_default()

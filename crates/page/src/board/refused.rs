@@ -10,7 +10,16 @@ use crate::design::{Change, Switch};
 use faultline_board::refusal::{Fix, fixes, in_words, part_of, wire_fixes, wire_of};
 use faultline_board::{Drawing, Kind};
 use faultline_scenario::document::parse_tree;
+use faultline_scenario::tables::are_statements;
 use faultline_texts::text;
+use serde_json::Value;
+
+/// Returns the name of the request that a field belongs to, if its steps are statements.
+fn request_with_statements<'f>(scenario: &Value, field: &'f str) -> Option<&'f str> {
+    let (name, _) = field.strip_prefix("workload.requests.")?.split_once(".steps")?;
+    let step = scenario["workload"]["requests"][name]["steps"][0].as_str()?;
+    are_statements(&[step.to_string()]).then_some(name)
+}
 
 impl Editor {
     pub(super) fn show_error(&mut self, all: &BoardEditors) {
@@ -22,6 +31,9 @@ impl Editor {
         let (cluster, key) = part_of(field).unwrap_or((self.touched, ""));
         let drawing = self.drawing(&all.one(cluster));
         let mut named = None;
+        // SQL's names must stay as they are, and not be turned into words.
+        let of_statement = request_with_statements(&self.design.draft, field)
+            .map(|name| text!("board.request-refused", name, problem));
         let problem = in_words(&self.design.with_choices(field, problem), &drawing, |path| {
             let switch = self.setting_called(path, cluster, key)?;
             named = named.or(Some(switch.place));
@@ -44,6 +56,7 @@ impl Editor {
             // The reason why a new part could not be wired is more useful than "it reaches nothing".
             (None, Some(earlier)) => earlier.words,
             _ if wire.is_some() && rest_runs => text!("board.wire-idle", problem),
+            _ if let Some(words) = of_statement => words,
             _ if key.is_empty() && field.contains(".steps[") => text!("board.steps-refused", problem),
             _ if key.is_empty() => text!("board.cannot-run", problem),
             _ if rest_runs => text!("board.part-idle", part, problem),

@@ -60,6 +60,8 @@ enum Act {
     Choose(usize, String),
     TypeTables(String),
     TypeStatements(String),
+    /// Gives the other designs the chosen request's statements.
+    ShareStatements,
     SetShards(String),
     UseExample,
     AddTable,
@@ -237,6 +239,11 @@ impl Tables {
                 );
                 if owns_requests {
                     tables::match_plain_step(scenario, &name, &text);
+                }
+            }
+            Act::ShareStatements => {
+                if let Some(request) = model.request(&name) {
+                    tables::share_statements(scenario, &name, &request.texts);
                 }
             }
             Act::SetShards(typed) => tables::set_shards(scenario, &self.store, &typed)?,

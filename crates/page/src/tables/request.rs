@@ -35,6 +35,11 @@ impl Tables {
         } else {
             name.clone()
         };
+        let models = || self.models.iter().map(|(_, model)| model);
+        let differs =
+            |other: &Rc<DesignModel>| other.request(name).is_some_and(|own| own.text() != request.text());
+        let can_share =
+            props.owns_requests && models().any(differs) && models().all(|own| own.can_plan(&request.texts));
         html! {
             <section class={classes!("tables-request", props.hues.get(self.store.cluster).map(|hue| format!("k{hue}")))} aria-label={title.clone()}>
                 <div class="tables-line">
@@ -49,6 +54,12 @@ impl Tables {
                     { self.sql_field(("tables-statements", text!("tables.statements", name)), request.text(), error.is_some(), Act::TypeStatements) }
                 }
                 if let Some(error) = error { <p class="tables-notice refused" role="alert">{ error }</p> }
+                if can_share {
+                    <div class="tables-line">
+                        <span class="hint">{ text!("tables.differs") }</span>
+                        <button onclick={self.act.reform(|_| Act::ShareStatements)}>{ text!("tables.use-everywhere") }</button>
+                    </div>
+                }
                 if matches!(request.answer, Answer::Plain(_)) { <p class="hint">{ text!("tables.plain-about") }</p> }
                 { draw(PlanView { model: model.clone(), request: name.clone(), act: self.act.clone() }) }
             </section>

@@ -41,6 +41,9 @@ impl Tables {
                         </table>
                     </div>
                 }
+                if props.figures.iter().flat_map(|(design, _)| &design.requests).any(|own| own.stale_copy_reads > 0) {
+                    <p class="hint">{ text!("tables.stale-about") }</p>
+                }
                 if !takes_requests(&self.scenario) {
                     <p>{ text!("tables.counting") }{ " " }<a href="#/s/videos-and-channels" onclick={self.act.reform(|_| Act::Close)}>{ text!("tables.counting-link") }</a></p>
                 } else if props.owns_requests {
