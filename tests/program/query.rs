@@ -85,6 +85,21 @@ fn a_script_lists_the_rows_of_its_statements_and_shows_each_shard_that_is_asked(
 }
 
 #[test]
+fn a_script_draws_the_same_parameters_in_every_design_and_says_what_an_insert_does() {
+    let steps = json!([
+        ["ada", "sql", "INSERT INTO t (id, h) VALUES (500, 1)"],
+        ["ada", "sql", "SELECT id FROM t WHERE id = ?"]
+    ]);
+    let drawn = [TABLES.to_string(), format!("{TABLES}\nCREATE GLOBAL INDEX ON t (h);")].map(|tables| {
+        let store = json!({"database": {"hash_shards": 3, "query_proxies": 1, "tables": tables}});
+        let (answers, text) = sent(store, steps.clone());
+        assert!(text.contains("1 existing row overwritten"), "{text}");
+        answers[1]["rows"][0][0].as_i64().unwrap()
+    });
+    assert_eq!(drawn[0], drawn[1]);
+}
+
+#[test]
 fn a_run_names_the_scatter_in_its_explanation_and_in_the_trace_of_a_failure() {
     let report = json_of(&["run", "chat-shard-key", "--json"]);
     let failed = |design: usize| {

@@ -41,9 +41,13 @@ impl Subject<'_> {
                 text!("hand.statement.many-rows", most = whole(RESULT_ROWS_MAX as u64))
             }
             StatementResult::Rows { rows, .. } => text!("hand.statement.rows", count = rows.len()),
-            StatementResult::Written { rows, copies: 0 } => text!("hand.statement.written", count = rows),
-            StatementResult::Written { rows, copies } => {
-                text!("hand.statement.written-with", count = rows, copies)
+            StatementResult::Written { rows: count, copies, has_inserts } => {
+                let rows = if has_inserts {
+                    text!("hand.statement.overwritten", count)
+                } else {
+                    text!("hand.statement.written", count)
+                };
+                if copies == 0 { rows } else { text!("hand.statement.written-with", rows, copies) }
             }
             _ => return None,
         })

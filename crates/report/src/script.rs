@@ -120,7 +120,7 @@ pub fn answer(runner: &Runner, step: usize) -> Value {
         _ if let Some(StatementResult::Rows { columns, rows }) = runner.statement_result(step) => {
             json!({"columns": columns, "rows": rows})
         }
-        _ if let Some(StatementResult::Written { rows, copies }) = runner.statement_result(step) => {
+        _ if let Some(StatementResult::Written { rows, copies, .. }) = runner.statement_result(step) => {
             json!({"matched": rows, "copies": copies})
         }
         (Action::Send(request), Some(answer)) => answer_to(runner, request, answer),

@@ -30,6 +30,11 @@ impl Seed {
         Seed(random >> (65 - Seed::BITS) << 1 | u64::from(is_hot))
     }
 
+    /// Creates the seed of a script's statement from its plan's index, which is the same in every design.
+    pub fn of_script(plan: usize) -> Seed {
+        Seed::new(mix(plan as u64 + 1), false)
+    }
+
     /// Draws an index below `count`. Equal salts draw the same quantile in every design.
     pub(crate) fn below(self, count: usize, salt: u64) -> usize {
         if self.0 & 1 == 1 { 0 } else { (((mix(self.0 ^ salt) >> 32) * count as u64) >> 32) as usize }

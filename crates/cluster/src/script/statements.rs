@@ -4,9 +4,9 @@
 use super::moment::Answer;
 use crate::message::{Message, Output};
 use faultline_engine::NodeId;
-use faultline_engine::random::mix;
 use faultline_tables::catalog::Catalog;
 use faultline_tables::execution::Seed;
+use faultline_tables::plan::Change;
 use faultline_tables::result::{Join, Partial};
 use faultline_workload::client::ScriptedRequest;
 use faultline_workload::client_event::ClientEvent;
@@ -41,6 +41,8 @@ pub enum StatementResult {
     Written {
         rows: usize,
         copies: usize,
+        /// Whether some of the rows stand for inserted ones.
+        has_inserts: bool,
     },
 }
 
@@ -51,7 +53,7 @@ impl OpenStatement {
         plan: usize,
         (client, id): (NodeId, OperationId),
     ) -> (OpenStatement, ScriptedRequest, Vec<KeyId>) {
-        let calls = expand(catalog, plan, Seed::new(mix(id.0), false), id).steps.0;
+        let calls = expand(catalog, plan, Seed::of_script(plan), id).steps.0;
         let request =
             Request { rows: plan as u16, ..Request::point(id, OperationKind::Select, calls[0].key, 0) };
         let returns_rows = catalog.plan(plan).statements.last().is_some_and(|last| last.write.is_none());
@@ -120,7 +122,9 @@ impl StatementResult {
                 })
             };
             let rows = answer.returned.iter().filter(|(key, _)| is_own(*key)).count();
-            return StatementResult::Written { rows, copies: answer.returned.len() - rows };
+            let mut writes = catalog.plan(plan).statements.iter().filter_map(|own| own.write.as_ref());
+            let has_inserts = writes.any(|write| matches!(write.change, Change::Insert(_)));
+            return StatementResult::Written { rows, copies: answer.returned.len() - rows, has_inserts };
         }
         let columns = Vec::from_iter(last.output.columns.iter().map(|(heading, _)| heading.clone()));
         let values = Vec::from_iter(answer.returned.iter().copied().map(value_of));

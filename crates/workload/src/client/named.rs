@@ -7,7 +7,6 @@ use crate::operation::{Cause, OperationKind, Outcome, Request, Response, Selecte
 use crate::statements::{Expansion, Reply, ReturnedRow, Work, expand, query_of, values};
 use faultline_engine::Context;
 use faultline_engine::custody::Report;
-use faultline_engine::random::mix;
 use faultline_tables::execution::Seed;
 use faultline_tables::result::Join;
 
@@ -58,7 +57,7 @@ impl Client {
         else {
             return;
         };
-        let expansion = expand(catalog, plan.into(), Seed::new(mix(id.0), false), id);
+        let expansion = expand(catalog, plan.into(), Seed::of_script(plan.into()), id);
         self.start_named(plan as u8, expansion, Some(scripted), ctx);
         self.arm_time_out(ctx);
     }
