@@ -93,7 +93,8 @@ async function assertParts(page, names) {
 }
 
 /** The names of the parts on the board, in the order of their middles from the left (`"x"`) or from the top (`"y"`). */
-function partsAlong(page, axis) {
+async function partsAlong(page, axis) {
+  await page.locator(".grip").first().waitFor();
   return page.locator(".grip").evaluateAll((grips, axis) => {
     const middle = (grip) => grip.getScreenCTM()[axis === "x" ? "e" : "f"];
     const name = (grip) => grip.querySelector("[role=button]").ariaLabel.split(",")[0];
