@@ -23,8 +23,8 @@ use serde::{Deserialize, Serialize};
 /// A run that uses more than this fraction of a promise's limit is a near miss: another seed could violate
 /// the promise.
 const NEAR_MISS_SHARE: f64 = 0.6;
-/// How many standard deviations the mean count of failed or slow requests must stay below a promise's limit.
-/// A single run needs 1.5 times as many.
+/// Required margin, in standard deviations, between the mean count of failed or slow requests and a promise's
+/// limit. The margin for a single run is 1.5 times this.
 pub(crate) const DEVIATIONS: f64 = 4.0;
 /// Time allowed for a run's initial leader elections, which do not count as false failovers.
 const START_UP: SimTime = SimTime::from_ms(2_000);

@@ -321,8 +321,8 @@ impl<'l> Adversary<'l> {
         }
     }
 
-    /// Times requests to arrive just before a node's timer fires, so that periodic gossip carries writes that are not
-    /// yet durable. Other protocols send in response to a request, and need no such timing.
+    /// Schedules requests to arrive just before a node's timer fires, so that periodic gossip carries
+    /// unsynced writes. Other protocols send in response to a request, and need no such timing.
     fn race_timer(&mut self, now_ns: u64, node: u16, node_event: &NodeEvent, queue: &mut MoveQueue) {
         let needs_unsynced_writes =
             |tactic: &Tactic| matches!(tactic, Tactic::CrashAfterSend { if_unsynced: true, .. });

@@ -58,8 +58,9 @@ impl Simulation<'_> {
         load
     }
 
-    /// Computes the load's metrics and compares them with the lab's goals. Must be called after every call has been
-    /// answered or has timed out.
+    /// Sets `problem` to `NotServed` if a load request is unanswered. Otherwise stores the metrics in
+    /// `figures`, and the first missed goal in `problem`. Call only after every request has been answered or
+    /// has timed out.
     pub(crate) fn check_goals(&mut self, load: &LoadCalls) {
         if let Some(call) = load.operations.iter().find(|call| !self.calls[**call].is_answered()) {
             self.problem = Some(Problem::Violation(Violation::NotServed(*call)));

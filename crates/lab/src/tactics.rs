@@ -237,7 +237,8 @@ impl Draw<'_> {
         Some(vec![crash, self.partition()?])
     }
 
-    /// Returns tactics that deliver a stale message and then immediately disable its sender.
+    /// Returns tactics that delay or duplicate messages while one node is kept disabled. Just after a stale
+    /// delivery, the sender may replace the disabled node.
     fn stale_message(&mut self) -> Option<Vec<Tactic>> {
         let (fate, fault) = self.pick(&[
             (MessageFault::Held, FaultKind::Reorder),

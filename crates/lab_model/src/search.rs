@@ -37,7 +37,7 @@ pub struct Job {
     /// The fixed prefix of the schedule, and the time from which the adversary extends it.
     pub before: Schedule,
     pub from_ns: u64,
-    /// The adversary's seed. If `None`, there is no adversary and only `before` is run.
+    /// The adversary's seed. `None` replays the schedule prefix `before` without an adversary.
     pub seed: Option<u64>,
     pub has_faults: bool,
     /// The node to crash permanently at the end of the run, if any.

@@ -29,7 +29,7 @@ pub enum End {
         at: SimTime,
         futile: Option<Recovery>,
     },
-    /// The harm stopped while the faults were still active, and no node reported a recovery action.
+    /// The harm stopped, and neither the end of a fault nor a relevant recovery action explains why.
     Subsided,
 }
 

@@ -17,7 +17,8 @@ const ELECTIONS_AWAITED: f64 = 4.0;
 /// requests.
 #[derive(Clone, Default)]
 pub(super) struct Unattended {
-    /// How long each shard has had no usable primary, ordered by part and shard.
+    /// How long each monitored shard has lacked a Raft leader, lacked a primary with no automatic failover,
+    /// or waited for replicas that are all down. Ordered by part and shard.
     shards: Vec<SimDuration>,
     /// How long each node has been dead while a load balancer still sends it requests.
     asked: Vec<SimDuration>,

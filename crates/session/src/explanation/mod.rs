@@ -39,7 +39,8 @@ use std::rc::Rc;
 
 /// A cause is minor if it accounts for less than this fraction of its effect.
 const MINOR: f64 = 0.05;
-/// Time allowed at the start of a run for workers to join their consumer group and catch up.
+/// Minimum duration of an ongoing backlog that is reported although no fault caused it. Workers start with a
+/// brief backlog while they join their consumer group.
 const START_UP: SimDuration = SimDuration::from_ms(3_000);
 
 /// Explains the impact of one fault, or of several overlapping faults, on one design. `**` marks emphasis in

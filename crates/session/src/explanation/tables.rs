@@ -97,7 +97,8 @@ fn routes<'c>(run: &ClusterRun, catalog: &'c Catalog, part: usize) -> Vec<Used<'
     used
 }
 
-/// Returns the request whose scans examine the most rows, and its table, if they are most of the store's work.
+/// Returns the request and the table of the scan that examines the most rows in total, if that total exceeds
+/// [`ROWS_PER_REQUEST`] times the number of all requests.
 fn costly_scan<'c>(
     run: &ClusterRun,
     catalog: &'c Catalog,
