@@ -145,7 +145,10 @@ impl<'a> Judge<'a> {
         }
         // No fault is necessary or sufficient. Either the few requests that a fault hit are lost in the noise
         // of other harm, or the faults cause the harm jointly and removing any single one does not end it.
-        let together = || Some(first).filter(|_| self.exceeds(seen, 0, None, Faults::None));
+        let together = || {
+            let influential = candidates.iter().copied().find(|fault| self.has_influence(seen, *fault));
+            Some(influential.unwrap_or(first)).filter(|_| self.exceeds(seen, 0, None, Faults::None))
+        };
         match seen.suspects().find(|fault| seen.is_direct_hit_by(*fault)).or_else(together) {
             Some(fault) => blamed(fault, share, Vec::new()),
             None => Judgement::Baseline,
@@ -285,6 +288,13 @@ impl<'a> Judge<'a> {
             || matches!(seen.measure, Measure::Wrong(..))
             || without <= (1.0 - NEGLIGIBLE) * self.trial.harm.over(seen.measure, window);
         matters_now && self.exceeds(seen, fault, None, Faults::AllBut(fault))
+    }
+
+    /// Whether the harm up to an observation differs at all without a fault.
+    fn has_influence(&self, seen: &Observation, fault: usize) -> bool {
+        let (measure, without) = (seen.measure, self.run(Faults::AllBut(fault), seen));
+        let in_bucket = |harm: &HarmSeries, bucket: usize| harm.over(measure, bucket..bucket + 1);
+        (0..=seen.bucket).any(|bucket| in_bucket(&without, bucket) != in_bucket(self.trial.harm, bucket))
     }
 
     fn is_sufficient(&self, seen: &Observation, fault: usize) -> bool {

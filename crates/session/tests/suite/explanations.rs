@@ -206,6 +206,14 @@ fn without_the_blamed_faults_no_request_fails() {
     check_all(1..=16, check_necessity);
 }
 
+/// In these designs a hot key adds to a CDN's stale reads, but too little to be necessary or sufficient for them.
+#[test]
+fn harm_that_no_single_fault_explains_is_not_blamed_on_an_idle_one() {
+    for seed in [105, 113, 165] {
+        check_necessity(seed).unwrap_or_else(|problem| panic!("seed {seed}: {problem}"));
+    }
+}
+
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn necessary_causes_many() {
