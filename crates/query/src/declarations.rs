@@ -286,8 +286,8 @@ impl Builder {
         Ok(())
     }
 
-    /// Adds an index for a foreign key unless one begins with its columns, as InnoDB does. It adds none for
-    /// `REFERENCES` after a column. Neither does PostgreSQL, whose dumps declare foreign keys in `ALTER TABLE`.
+    /// Adds an index for a foreign key unless one begins with its columns, as InnoDB does. `REFERENCES` after
+    /// a column gets none, as in MySQL. Nor does a key in `ALTER TABLE`, where PostgreSQL's dumps declare them.
     fn index_foreign_key(&mut self, table: usize, names: Vec<Name>) -> Result<(), QueryError> {
         let own = &self.declared.schema.tables[table];
         let columns = key_of(own, &names)?;

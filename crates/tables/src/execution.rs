@@ -428,7 +428,7 @@ impl<R: Rows> Search<'_, R> {
         })
     }
 
-    /// Examines those of some rows that the node has, in the direction of the step, and joins the ones that match.
+    /// Examines the given rows in the step's direction, skips those on other shards, and joins the ones that match.
     fn read(&mut self, depth: usize, mut tuple: Tuple, rows: &[RowNumber]) -> ControlFlow<()> {
         let (query, step) = (self.query, &self.query.route.steps[depth]);
         let (shard, index) = (query.shard_of(self.rows, step), query.global_index());

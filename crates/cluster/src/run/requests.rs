@@ -27,6 +27,7 @@ impl ClusterRun {
     }
 
     /// Returns how many index entries and copies differ from their source now, however briefly.
+    /// Those that workers have yet to write are not counted.
     #[doc(hidden)]
     pub fn outdated_copies(&self) -> u64 {
         self.simulation.watcher.wrong_copies(SimTime::MAX)
