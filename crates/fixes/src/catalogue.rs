@@ -102,6 +102,7 @@ pub enum Fix {
     Gateway,
     /// Adds the indexes that the statements of a database lack.
     Indexes,
+    LongerLease,
 }
 
 use Fix::*;
@@ -236,6 +237,7 @@ impl Fix {
             LargerQueue => text!("fix.larger-queue").to_string(),
             KeepOrder => text!("fix.keep-order").to_string(),
             NeverGiveUp => text!("fix.never-give-up").to_string(),
+            LongerLease => text!("fix.longer-lease").to_string(),
             LongerVisibility => text!("fix.longer-visibility").to_string(),
             AtLeastOnce => text!("fix.at-least-once").to_string(),
             EffectivelyOnce => text!("fix.effectively-once").to_string(),

@@ -171,7 +171,8 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<Candidates> {
         M::SlowNetwork => &[(Own, &[PreVote]), (Waiters, &[Retries, LongTimeout])],
         M::FailoverCooldown => &[(Own, &[RepeatedFailovers, Raft])],
         M::CacheTimeout => &[(Callers, &[ShortCacheTimeout]), (Own, &[CacheAside])],
-        M::BlockedFailover | M::LeaseExpiry => &[(Own, &[ConfigMajority, Raft])],
+        M::BlockedFailover => &[(Own, &[ConfigMajority, Raft])],
+        M::LeaseExpiry => &[(Own, &[LongerLease, ConfigMajority, Raft])],
         M::NoQuorum => &[(
             Own,
             &[

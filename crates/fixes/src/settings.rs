@@ -16,6 +16,8 @@ const TAKEOVER_SHARE: f64 = 0.1;
 const CACHE_SHARE: f64 = 0.05;
 /// The number of configuration nodes for automatic failover. A single one would be a single point of failure.
 const CONFIG_NODES: u32 = 3;
+/// A lease that outlasts pauses and slow renewals. A longer one would mostly delay failovers.
+const LEASE_MS: f64 = 3_000.0;
 const SHORT_TTL_MS: f64 = 500.0;
 const DAY_MS: f64 = 86_400_000.0;
 /// The sizes of machines in the price sheets, each with twice the cores of the one before.
@@ -336,7 +338,10 @@ fn replication(fix: Fix, sql: &mut SqlSection, context: &Context) {
             }
         }
         (Fencing, _) if sql.config_nodes > 0 && sql.fencing_in_effect() == FencingMode::None => {
-            sql.failover.fencing = FencingMode::LeaseMs(3_000.0);
+            sql.failover.fencing = FencingMode::LeaseMs(LEASE_MS);
+        }
+        (LongerLease, _) if let FencingMode::LeaseMs(length) = &mut sql.failover.fencing => {
+            raise(length, LEASE_MS)
         }
         (Raft, _) => {
             raise(&mut sql.replicas, 2);

@@ -86,6 +86,21 @@ fn the_scenarios_own_faults_get_the_setting_that_their_cause_names() {
 }
 
 #[test]
+fn a_lease_that_a_short_pause_ends_gets_longer() {
+    let mut file = crate::design("people>db");
+    file["duration_ms"] = 6_000.into();
+    file["clusters"][0]["design"]["parts"]["db"]["database"] =
+        json!({"replicas": 1, "config_nodes": 3, "failover": {"fencing": {"lease_ms": 300}}});
+    let nodes = json!({"nodes": ["db-config-1", "db-config-2", "db-config-3"]});
+    file["faults"] = json!([{"at_ms": 1_000, "for_ms": 1_500, "do": {"pause": {"nodes": nodes}}}]);
+    let mut asked = request(&file, &[ANSWERED], "one-crash");
+    asked.faults.only = vec!["db-config-1".to_string()];
+    let hardening = hardened(asked, 2);
+    assert_eq!(fixes(&hardening), [Fix::LongerLease]);
+    assert_eq!(judge(&fixed(&hardening), 0, &ANSWERED.parse().unwrap()).unwrap().verdict(), Verdict::Kept);
+}
+
+#[test]
 fn the_keys_of_parts_do_not_decide_which_fixes_apply() {
     let design = |file: &Value| Design::of(&scenario(file).clusters[0]);
     let with = |design: Design, fix: Fix, part: &str| Change::new(fix, part).applied_to(&design, 1_000.0);
