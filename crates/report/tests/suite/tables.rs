@@ -447,3 +447,38 @@ fn workers_keep_a_global_index_for_the_writes_that_change_it() {
         assert!(stored(statement) > unindexed + 500.0, "{statement}");
     }
 }
+
+#[test]
+fn workers_write_the_copies_in_a_second_store() {
+    let run_with = |faults: Value| {
+        let source = "CREATE TABLE videos (id INT PRIMARY KEY, channel_id INT, title TEXT); -- 200 rows";
+        let copy = "CREATE TABLE by_channel ( -- copy of videos
+            channel_id INT, id INT, title TEXT, PRIMARY KEY (channel_id, id));";
+        let requests = [
+            ("write", "UPDATE videos SET title = ? WHERE id = ?"),
+            ("list", "SELECT title FROM by_channel WHERE channel_id = ?"),
+        ];
+        let mut file = file(database(source), &requests, faults);
+        file["workload"]["data"] = json!({"videos": {}, "by_channel": {}});
+        file["checks"] = json!({"promises": ["stores-agree"]});
+        let design = &mut file["clusters"][0]["design"];
+        design["parts"]["ring"] = json!({"ring": {"tables": copy}});
+        (design["parts"]["log"], design["parts"]["workers"]) =
+            (json!({"event_log": {}}), json!({"workers": {}}));
+        design["wires"] = json!([
+            ["people", "app"],
+            {"from": "app", "to": "db", "data": ["videos"]},
+            {"from": "app", "to": "ring", "data": ["by_channel"]},
+            ["db", "log"],
+            ["log", "workers"],
+            {"from": "workers", "to": "ring", "as": "derive"},
+        ]);
+        report(&file)
+    };
+    let stale = |report: &Value| number(report, "/requests/list/stale_copy_reads");
+    let healthy = run_with(json!([]));
+    let stopped = run_with(json!([{"at_ms": 0, "do": {"kill": {"nodes": {"parts": ["workers"]}}}}]));
+    assert_eq!(number(&healthy, "/requests/write/rows_written"), 1.0);
+    assert_eq!(number(&healthy, "/tables/wrong_copies"), 0.0);
+    assert!(stale(&stopped) > 50.0 && stale(&stopped) > 5.0 * stale(&healthy), "{}", stopped["requests"]);
+}
