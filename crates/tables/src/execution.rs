@@ -10,7 +10,6 @@ use crate::schema::Store;
 use faultline_engine::order::{ascending, key_of_signed};
 use faultline_engine::random::mix;
 use std::ops::{ControlFlow, Range};
-use std::rc::Rc;
 
 /// One row of each of a statement's sources.
 pub type Tuple = [RowNumber; SOURCES_MAX];
@@ -46,7 +45,7 @@ impl Seed {
 pub struct Arguments {
     pub seed: Seed,
     /// Each value, with the table and the row that it was taken from.
-    values: Rc<[(i64, usize, RowNumber)]>,
+    values: Vec<(i64, usize, RowNumber)>,
 }
 
 impl Plan {
@@ -74,7 +73,7 @@ impl Plan {
                 }
             });
         }
-        Arguments { seed, values: values.into() }
+        Arguments { seed, values }
     }
 }
 

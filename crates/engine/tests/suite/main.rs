@@ -9,5 +9,6 @@ mod engine_power;
 mod engine_queue;
 mod engine_random;
 mod engine_table;
+mod order;
 mod probe;
 mod queueing;

@@ -203,8 +203,8 @@ impl Reply {
     }
 
     pub fn decode(catalog: &Catalog, query: &Query, records: &[SelectedRow]) -> Reply {
-        let (first_keys, steps, mut reply) =
-            (catalog.first_keys(query), &query.route.steps, Reply::default());
+        let (first_keys, steps) = (catalog.first_keys(query), &query.route.steps);
+        let mut reply = Reply { rows: Vec::with_capacity(records.len() / steps.len()), ..Reply::default() };
         let (mut tuple, mut step) = (query.outer, 0);
         for &SelectedRow { key, value, number, .. } in records {
             match key {
@@ -256,7 +256,8 @@ impl Reply {
         let checked = self
             .keys(catalog, query)
             .filter(|(source, _)| query.returns_rows() && listed <= CHECKED_MAX && is_checked(*source));
-        let mut answers = Vec::from_iter(checked.map(|(source, key)| answer(key, source, content(key))));
+        let mut answers = Vec::with_capacity(listed.min(CHECKED_MAX) + 1);
+        answers.extend(checked.map(|(source, key)| answer(key, source, content(key))));
         let (first, is_partly_unchecked) = (query.route.steps[0].source, answers.len() < listed);
         answers.extend(
             self.written
