@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, long, mainPath, openPage, runToTheEnd, screens, settings, withCores } from "./harness.mjs";
+import { launchBrowser, long, mainPath, openPage, playUntil, runToTheEnd, screens, settings, withCores } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -25,7 +25,7 @@ test("a cut is explained for both designs, with the numbers of the four answers 
   const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, screen: LAPTOP, prepare: withCores(8) });
   const { page } = opened;
   await page.getByRole("button", { name: /^Is it right/ }).waitFor();
-  await page.waitForTimeout(2500);
+  await playUntil(opened, 2.5);
   await inject(opened, "Cut the network");
   const [database, ring] = [0, 1].map((design) => page.locator(".explanation.effect").nth(design));
   const splitBrain = page.locator(".cause", { hasText: "a split brain" }).first();
@@ -75,7 +75,7 @@ test("the ending's table is whole, and the explanation credits the failover", as
 test("an overloaded ring is told as a ring, on a phone in the dark theme", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, screen: screens.phone, colorScheme: "dark" });
   const { page } = opened;
-  await page.waitForTimeout(3000);
+  await playUntil(opened, 2);
   await page.getByRole("button", { name: "Spike the load" }).click();
   await page.getByRole("radio", { name: "×16" }).check();
   await page.getByRole("button", { name: "Break it" }).click();

@@ -44,7 +44,7 @@ const CHROMIUM_FLAGS = [
 ];
 
 /** What the page loads behind its start, at a moment of its own. A test that leaves the page just then cancels it. */
-const BEHIND = /\/(worker-boot\.js|faultline-ui\.js|web-assembly|split_reports|chunk_|small\.)/;
+const BEHIND = /\/(worker-boot\.js|faultline-ui\.js|web-assembly|split_reports|split_extensions|chunk_|small\.)/;
 
 /** A page that is open, and what was noticed about it. */
 export class OpenPage {
@@ -216,6 +216,10 @@ export const englishOnly = { "texts/index.json": (route) => route.fulfill({ json
 /** For `prepare`: the page believes that it has this many cores. */
 export const withCores = (cores) => (page) =>
   page.addInitScript((value) => Object.defineProperty(navigator, "hardwareConcurrency", { value }), cores);
+
+/** Waits until the run's clock shows at least `seconds`. */
+export const playUntil = ({ page }, seconds) =>
+  page.waitForFunction((least) => Number(document.querySelector(".clock b")?.textContent) >= least, seconds);
 
 /** Runs all of a run without regard to the clock, and waits until it stands at its end. */
 export async function runToTheEnd({ page }, timeout = 120_000) {

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
 import { figureOf, fromMenu, traceOf } from "./controls.mjs";
-import { launchBrowser, long, mainPath, openPage, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
+import { launchBrowser, long, mainPath, openPage, playUntil, runCommandLine, runToTheEnd, screens, settings } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -235,7 +235,7 @@ test("axe finds nothing serious", async () => {
 
 test("it fits a phone", long, async () => {
   const opened = await openPlayground({ screen: screens.phone, url: scenario("zone-partition") });
-  await opened.page.waitForTimeout(1_000);
+  await playUntil(opened, 1);
   for (const width of [390, 360]) {
     await opened.page.setViewportSize({ width, height: 844 });
     const overflow = await opened.page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { launchBrowser, long, mainPath, openPage, runToTheEnd, screens, settings, withCores } from "./harness.mjs";
+import { launchBrowser, long, mainPath, openPage, playUntil, runToTheEnd, screens, settings, withCores } from "./harness.mjs";
 
 let browser;
 before(async () => (browser = await launchBrowser()));
@@ -48,7 +48,7 @@ test("a failed request is shown beside a healthy one, and ends at the node that 
 test("a trace fits a phone in the dark theme", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, screen: screens.phone, colorScheme: "dark" });
   const { page } = opened;
-  await page.waitForTimeout(3000);
+  await playUntil(opened, 2);
   await follow(opened, "Is it fast", 0);
   await choose(opened, "Typical read", "A typical read (the median)");
   await choose(opened, "Slow write", /^A slow write/);
