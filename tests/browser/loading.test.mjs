@@ -7,10 +7,12 @@ import { after, before, test } from "node:test";
 import xz from "xz-decompress";
 
 import { fromMenu } from "./controls.mjs";
-import { launchBrowser, openPage, settings } from "./harness.mjs";
+import { launchBrowser, openPage, playUntil, settings } from "./harness.mjs";
 
 const MODULE = "faultline-ui_bg.wasm.xz";
 const LATER = "split_panels.wasm.xz";
+/** What workers load in the background once a run is drawn. */
+const EXTENSIONS = "split_extensions.wasm.xz";
 
 let browser;
 let compressed;
@@ -42,9 +44,21 @@ async function failure(answer) {
 }
 
 test("the page starts from the compressed file alone; what is opened by a press is loaded then, and once", async () => {
-  const opened = await openPage(browser, { url: settings.deepUrl });
-  await runs(opened);
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  const asked = [];
+  const prepare = (page) =>
+    page.context().route(/\/(split_|chunk_|small\.)/, (route) => {
+      asked.push(new URL(route.request().url()).pathname.split("/").pop());
+      return released.then(() => route.continue());
+    });
+  const opened = await openPage(browser, { url: settings.deepUrl, prepare });
+  await playUntil(opened, 0.5);
   assert.deepEqual(await modules(opened), [MODULE]);
+  assert.deepEqual(asked.filter((name) => name.startsWith("split_")), [EXTENSIONS]);
+  const extended = opened.page.context().waitForEvent("requestfinished", (request) => request.url().includes(EXTENSIONS));
+  release();
+  await extended;
   await opened.page.keyboard.press("?");
   await keyboard(opened).waitFor();
   const loaded = await modules(opened);
@@ -53,7 +67,8 @@ test("the page starts from the compressed file alone; what is opened by a press 
   await keyboard(opened).waitFor({ state: "detached" });
   await fromMenu(opened.page, "Real traffic");
   await opened.page.getByRole("dialog", { name: "Real traffic" }).waitFor();
-  assert.deepEqual(await modules(opened), loaded);
+  const parts = (names) => names.filter((name) => name.startsWith("split_"));
+  assert.deepEqual(parts(await modules(opened)), parts(loaded));
   opened.assertNoProblems();
   await opened.close();
 });
@@ -124,6 +139,26 @@ test("another file in its place is said to be something else", async () => {
 test("a connection that fails is asked about", async () => {
   const text = await failure((route) => route.abort("connectionfailed"));
   assert.match(text, /could not be fetched from http:.*\/faultline-ui_bg\.wasm\.xz\. Is there a connection\?/);
+});
+
+test("a fault strikes before the code that explains it has arrived, and the next one asks for that again", async () => {
+  let isConnected = false;
+  const answers = { [EXTENSIONS]: (route) => (isConnected ? route.continue() : route.abort("connectionfailed")) };
+  const opened = await openPage(browser, { answers });
+  const { page } = opened;
+  const inject = async (fault) => {
+    await page.getByRole("button", { name: fault, exact: true }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  };
+  await runs(opened);
+  await inject("Crash a node");
+  await page.getByRole("button", { name: /down/ }).first().waitFor();
+  await page.getByRole("alert").filter({ hasText: "could not be loaded. Is there a connection?" }).waitFor();
+  assert.equal(await page.locator(".explanation").count(), 0);
+  isConnected = true;
+  await inject("Cut the network");
+  await page.locator(".explanation.effect").first().waitFor();
+  await opened.close();
 });
 
 test("where reports can't be fetched, the worker says so, and the next press asks again", async () => {

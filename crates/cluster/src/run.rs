@@ -31,9 +31,10 @@ use crate::measuring::tap::{OpenTap, Tap, Wanted};
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::utilization::Utilization;
 use crate::measuring::watcher::Notable;
+use crate::role::Role;
 use crate::script::{Focus, Runner};
 use faultline_check::sessions::{Sessions, Versions};
-use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched};
+use faultline_engine::{FaultId, NodeId, PagedVec, SimDuration, SimTime, Touched, World};
 use faultline_measure::cost::PaidUse;
 use faultline_measure::recorder::{BucketLatency, Counts};
 use faultline_scenario::fault::FaultSpec;
@@ -107,9 +108,33 @@ impl ClusterRun {
         bucket: SimDuration,
     ) -> ClusterRun {
         let (blueprint, world) = Blueprint::build(scenario, section, traffic, prices, seed);
-        let recorder = recorder(scenario, &blueprint);
         let runner =
             scenario.script.as_ref().map(|script| Box::new(Runner::of_script(scenario, script, &blueprint)));
+        ClusterRun::start(scenario, blueprint, world, runner, bucket)
+    }
+
+    /// Like [`ClusterRun::new`], but ignores the scenario's script.
+    #[doc(hidden)]
+    pub fn without_script(
+        scenario: &Scenario,
+        section: &ClusterSection,
+        traffic: &Rc<Traffic>,
+        prices: &PriceSheet,
+        seed: u64,
+        bucket: SimDuration,
+    ) -> ClusterRun {
+        let (blueprint, world) = Blueprint::build(scenario, section, traffic, prices, seed);
+        ClusterRun::start(scenario, blueprint, world, None, bucket)
+    }
+
+    fn start(
+        scenario: &Scenario,
+        blueprint: Blueprint,
+        world: World<Role>,
+        runner: Option<Box<Runner>>,
+        bucket: SimDuration,
+    ) -> ClusterRun {
+        let recorder = recorder(scenario, &blueprint);
         let plan = blueprint.service.is_none().then(|| ledger_plan(scenario, &blueprint, &world));
         let mut simulation = Simulation::new(blueprint, world, recorder, plan, bucket);
         let scripted = runner.as_deref().map(Runner::conserved_rows).unwrap_or_default();

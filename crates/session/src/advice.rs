@@ -20,7 +20,7 @@ pub fn against_failures(run: &ClusterRun, cause: &RootCause) -> String {
 }
 
 /// Like [`against_failures`], for a view that says "try" itself.
-pub(crate) fn against_root(run: &ClusterRun, cause: &RootCause) -> String {
+fn against_root(run: &ClusterRun, cause: &RootCause) -> String {
     let cause = run.cause_with_root(cause);
     let is_whole_part = cause.is_some_and(|cause| {
         cause.mechanism == Mechanism::NoNodeLeft && faultline_fixes::strikes_whole_part(run, cause)
@@ -29,8 +29,12 @@ pub(crate) fn against_root(run: &ClusterRun, cause: &RootCause) -> String {
     cause.and_then(|cause| against(run, cause)).unwrap_or_else(|| otherwise.to_string())
 }
 
-/// Adds the advice against harm to data to the figures of a finished run.
+/// Adds the main cause of failures, and the advice against it and against harm to data, to the figures of a finished
+/// run.
 pub(crate) fn add_to(figures: &mut Figures, run: &ClusterRun) {
+    figures.root_cause = run.most_blamed().map(|blamed| {
+        (crate::root_cause_words::describe(run, &blamed.cause), against_root(run, &blamed.cause))
+    });
     let all = causes(run, figures);
     let against_worst = |effects: &[Effect]| {
         let effect = effects.iter().find(|effect| all.iter().any(|cause| cause.effect == **effect))?;

@@ -4,24 +4,26 @@
 //! frame was drawn, so a slow page gets fewer frames instead of a longer queue. The clock is passed in, so
 //! that tests run the same driver.
 
+pub(crate) mod extensions;
 mod frame_updates;
 mod lane_support;
 mod recorded_traffic;
+mod reruns;
 mod undo;
 
 pub use recorded_traffic::TrafficReader;
 
 use super::explanation::Explanation;
 use super::layout::layout;
-use super::measured::measure_replay;
 use super::protocol::{FromWorker, Steps, ToWorker};
-use super::redraw::{Redrawn, describe, field_and_problem, keep, redraw};
+use super::redraw::{describe, keep};
 use super::replay::read_traffic;
 use super::run::Session;
 use super::sharing;
+use extensions::Extensions;
 use faultline_board::History;
 use faultline_engine::{SimDuration, SimTime};
-use faultline_scenario::{self as scenario, Scenario, ScenarioError, document, parse};
+use faultline_scenario::{Scenario, parse};
 use faultline_texts::{text, translate, with_readable_error};
 use faultline_workload::recorded::Recording;
 use frame_updates::SentToPage;
@@ -67,6 +69,8 @@ pub struct Driver {
     /// The file from which the recorded traffic was read.
     recorded_in: RecordedIn,
     read_traffic: TrafficReader,
+    /// `None` until the page has loaded their code.
+    extensions: Option<Extensions>,
     /// The simulated time at which this driver waits for the [parallel workers](super::lanes) to catch up.
     pub(super) horizon: SimTime,
     /// Wall time before which a fast-forward sends no frame, in milliseconds.
@@ -123,8 +127,15 @@ impl Driver {
     /// Creates a driver with another parser of recorded traffic. The page starts without the real parser,
     /// and [sets](Self::set_traffic_reader) it when a message [needs](Self::needs_traffic_reader) it.
     pub fn with_traffic_reader(read_traffic: TrafficReader) -> Driver {
+        Driver { extensions: Some(Extensions::ALL), ..Driver::without_extensions(read_traffic) }
+    }
+
+    /// Creates a driver that only plays, until it [gets](Self::set_extensions) the rest.
+    #[doc(hidden)]
+    pub fn without_extensions(read_traffic: TrafficReader) -> Driver {
         Driver {
             read_traffic,
+            extensions: None,
             session: None,
             as_opened: None,
             recording: None,
@@ -200,7 +211,7 @@ impl Driver {
             ToWorker::Open { scenario, seed, commands, play } => {
                 let scenario = with_readable_error(|| parse(&scenario))?;
                 let session =
-                    Session::open(scenario, seed, commands, None).map_err(|error| error.to_string())?;
+                    self.open_session(scenario, seed, commands, None).map_err(|error| error.to_string())?;
                 return Ok(self.open_new(session, play));
             }
             ToWorker::Speak { texts } => {
@@ -208,25 +219,20 @@ impl Driver {
                 return Ok(Vec::new());
             }
             ToWorker::OpenLink { link, play } => {
-                let (session, remark) = sharing::open(&link)?;
+                let (session, remark) = sharing::open_with(&link, |run| {
+                    self.open_session(run.scenario, Some(run.seed), run.commands, None)
+                })?;
                 let mut answers = self.open_new(session, play);
                 answers.extend(remark.map(FromWorker::Remark));
                 return Ok(answers);
             }
-            ToWorker::Record { file_name, text, time_scale, key } => {
-                return self.record(&file_name, &text, time_scale, key);
-            }
-            ToWorker::MeasureUnder { text, key } => {
-                self.recording = Some(Rc::new((self.read_traffic)(&text, 1.0, key)?));
-                return Ok(Vec::new());
-            }
-            ToWorker::Measure { scenario, seed, cluster } => {
-                let measured = parse(&scenario)
-                    .and_then(|scenario| {
-                        measure_replay(scenario, seed, cluster.into(), self.recording.clone())
-                    })
-                    .map_err(|error| error.to_string())?;
-                return Ok(vec![FromWorker::Measured(measured)]);
+            ToWorker::Record { .. }
+            | ToWorker::MeasureUnder { .. }
+            | ToWorker::Measure { .. }
+            | ToWorker::Redesign { .. }
+            | ToWorker::Redraw { .. } => {
+                let extensions = self.extensions.ok_or_else(|| text!("worker.part-not-loaded"))?;
+                return (extensions.rerun)(self, message);
             }
             ToWorker::Drawn => {
                 self.drawn = true;
@@ -297,28 +303,10 @@ impl Driver {
                 let play = self.playing;
                 let scenario = session.scenario().clone();
                 let seed = seed.unwrap_or(session.seed());
-                let session = Session::open(scenario, Some(seed), Vec::new(), self.recording.clone())
+                let session = self
+                    .open_session(scenario, Some(seed), Vec::new(), self.recording.clone())
                     .map_err(|error| error.to_string())?;
                 return Ok(self.open(session, play));
-            }
-            ToWorker::Redesign { scenario } => {
-                let (seed, play) = (session.seed(), self.playing || session.is_over());
-                return Ok(match redesigned(&scenario, seed, self.recording.clone()) {
-                    Ok(session) => self.open(session, play),
-                    Err(error) => vec![redesign_refused(&error)],
-                });
-            }
-            ToWorker::Redraw { scenario } => {
-                let (play, moment) = (self.playing, leads_to(self.fast_forward, session));
-                return Ok(match redraw(&scenario, session, self.recording.clone()) {
-                    Ok(Redrawn::Alike(scenario)) => self.redrawn(*scenario),
-                    Ok(Redrawn::Anew(session)) => {
-                        let answers = self.open(*session, play);
-                        self.fast_forward = Some(FastForward::Seek(moment));
-                        answers
-                    }
-                    Err(error) => vec![redesign_refused(&error)],
-                });
             }
             ToWorker::Undo => return self.travel(History::undo),
             ToWorker::Redo => return self.travel(History::redo),
@@ -483,16 +471,4 @@ fn run_fast_forward(
         }
     }
     true
-}
-
-fn redesigned(scenario: &str, seed: u64, recording: Option<Rc<Recording>>) -> Result<Session, ScenarioError> {
-    // Parse from a tree: the text is generated, so errors should not cite its lines.
-    let tree = document::parse_tree(scenario).unwrap_or_default();
-    let scenario = scenario::parse::from_tree(&tree, None)?;
-    Session::open(scenario, Some(seed), Vec::new(), recording)
-}
-
-fn redesign_refused(error: &ScenarioError) -> FromWorker {
-    let (field, problem) = field_and_problem(error);
-    FromWorker::RedesignRefused { field, problem }
 }

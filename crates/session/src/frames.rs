@@ -13,7 +13,6 @@ use super::frame::{
 };
 use super::layout::{moving_arcs, ring_arcs, shard_labels};
 use super::operation_words;
-use super::root_cause_words;
 use super::run::{Future, Session};
 use super::transaction_figures::TransactionFigures;
 use super::view_figures::ViewFigures;
@@ -52,6 +51,19 @@ pub fn cluster_frame(
     series_from: usize,
     labelled: Option<u32>,
 ) -> ClusterFrame {
+    let mut frame = cluster_frame_without_advice(session, run, series_from, labelled);
+    if run.is_here() && session.is_over() {
+        super::advice::add_to(&mut frame.figures, run);
+    }
+    frame
+}
+
+pub(crate) fn cluster_frame_without_advice(
+    session: &Session,
+    run: &ClusterRun,
+    series_from: usize,
+    labelled: Option<u32>,
+) -> ClusterFrame {
     if !run.is_here() {
         return ClusterFrame::default();
     }
@@ -62,7 +74,7 @@ pub fn cluster_frame(
     let stops = world.network().stops().filter(|stop| now.since(stop.at) <= STOPS_SHOWN_FOR);
     let conditions = Conditions::of(run);
     ClusterFrame {
-        figures: figures(session, run),
+        figures: figures_without_advice(session, run),
         nodes: world.node_ids().map(|node| node_frame(run, node, &conditions)).collect(),
         parts: conditions.parts(),
         wires: conditions.wires(),
@@ -112,6 +124,14 @@ fn series_point(bucket: &Bucket, views: ViewOutcome, length: SimDuration) -> Ser
 /// Returns the metrics that are shown above a cluster. During the run, rates and latencies cover the last
 /// second. Afterwards they cover the whole run, as in the report.
 pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
+    let mut figures = figures_without_advice(session, run);
+    if session.is_over() {
+        super::advice::add_to(&mut figures, run);
+    }
+    figures
+}
+
+fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
     let now = session.now();
     let summary = run.summary(now);
     let over = session.is_over();
@@ -144,9 +164,7 @@ pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
         ok: summary.ok,
         failed: summary.failed,
         rejected: counts.rejected,
-        root_cause: over.then(|| run.most_blamed()).flatten().map(|blamed| {
-            (root_cause_words::describe(run, &blamed.cause), super::advice::against_root(run, &blamed.cause))
-        }),
+        root_cause: None,
         unknown: if over { summary.unknown } else { counts.unknown },
         cut_short: if over { run.waiting().answered() } else { 0 },
         causes: if over { summary.causes } else { run.recorder().causes() },
@@ -191,7 +209,6 @@ pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
         figures.answers.answered = share(answered(&figures), ended(&figures));
         let Recorder { reads, writes, .. } = worse.unwrap_or(run).recorder();
         figures.answers.p99_ms = slower(reads.summary().p99_ms, writes.summary().p99_ms);
-        super::advice::add_to(&mut figures, run);
     }
     figures
 }

@@ -4,6 +4,8 @@
 //! have all newer messages. The `faultline` library hides this module, and no message is ever stored, so both can
 //! change freely.
 
+pub use crate::driver::extensions::Extensions;
+
 use crate::driver::Driver;
 use crate::explanation::Explanation;
 use crate::lanes::order::lane_of;

@@ -22,9 +22,10 @@ use faultline_scenario::error::ScenarioError;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::prices::PriceSheet;
 use faultline_scenario::promise::Promise;
-use faultline_scenario::schema::Scenario;
+use faultline_scenario::schema::{ClusterSection, Scenario};
 use faultline_scenario::validate::{validate, validate_command};
 use faultline_texts::text;
+use faultline_workload::generator::Traffic;
 use faultline_workload::recorded::Recording;
 use std::rc::Rc;
 use thiserror::Error;
@@ -61,6 +62,8 @@ pub enum CommandError {
     #[error("{}", text!("said.refused.no_such_future", future = .0))]
     NoSuchFuture(u32),
 }
+
+type BuildCluster = fn(&Scenario, &ClusterSection, &Rc<Traffic>, &PriceSheet, u64, SimDuration) -> ClusterRun;
 
 /// One branch of a run, with its own command log and checkpoints.
 #[derive(Clone)]
@@ -107,7 +110,7 @@ impl Session {
         commands: Vec<LoggedCommand>,
         recording: Option<Rc<Recording>>,
     ) -> Result<Session, ScenarioError> {
-        let mut session = Session::prepare(scenario, seed, commands, recording)?;
+        let mut session = Session::prepare(scenario, seed, commands, recording, ClusterRun::new)?;
         if session.scenario.script.is_some() {
             let mut state = session.state.clone();
             scripted::run_until_settled(&mut state, &session.scenario, session.script());
@@ -116,12 +119,26 @@ impl Session {
         Ok(session)
     }
 
+    /// Like [`Session::open`], but does not link the code that plays scripts, and refuses a scenario that has one.
+    pub(crate) fn open_unscripted(
+        scenario: Scenario,
+        seed: Option<u64>,
+        commands: Vec<LoggedCommand>,
+        recording: Option<Rc<Recording>>,
+    ) -> Result<Session, ScenarioError> {
+        if scenario.script.is_some() {
+            return Err(ScenarioError::wrong("script", text!("worker.part-not-loaded")));
+        }
+        Session::prepare(scenario, seed, commands, recording, ClusterRun::without_script)
+    }
+
     /// Opens a run at time zero, without extending its end to the end of the scenario's script.
     fn prepare(
         scenario: Scenario,
         seed: Option<u64>,
         commands: Vec<LoggedCommand>,
         recording: Option<Rc<Recording>>,
+        build: BuildCluster,
     ) -> Result<Session, ScenarioError> {
         validate(&scenario)?;
         for logged in &commands {
@@ -142,7 +159,7 @@ impl Session {
         });
         let recorded = recording.is_some();
         let traffic = traffic(&scenario, recording);
-        let cluster = |section| ClusterRun::new(&scenario, section, &traffic, &prices, seed, bucket);
+        let cluster = |section| build(&scenario, section, &traffic, &prices, seed, bucket);
         let mut state = State::new(scenario.clusters.iter().map(cluster).collect());
         state.clusters.iter_mut().for_each(|run| run.end_at(end));
         if scenario.checks.promised().any(|promise| promise == Promise::Linearizable) {

@@ -3,6 +3,7 @@
 use super::Session;
 use super::behaviour::remark_on;
 use super::link::ShareLink;
+use faultline_scenario::ScenarioError;
 use faultline_texts::{text, with_readable_error};
 
 /// An opened run, with an optional notice for the user, such as a different simulator version.
@@ -10,10 +11,15 @@ pub type OpenedRun = (Session, Option<String>);
 
 /// Opens the run in a share link. The error is a message for the user.
 pub fn open(link: &str) -> Result<OpenedRun, String> {
+    open_with(link, |run| Session::open(run.scenario, Some(run.seed), run.commands, None))
+}
+
+pub(crate) fn open_with(
+    link: &str,
+    open: impl FnOnce(ShareLink) -> Result<Session, ScenarioError>,
+) -> Result<OpenedRun, String> {
     let (shared, behaviour) = with_readable_error(|| ShareLink::decode_as_made(link))?;
-    let session = Session::open(shared.scenario, Some(shared.seed), shared.commands, None)
-        .map_err(|error| error.to_string())?;
-    Ok((session, remark_on(behaviour)))
+    Ok((open(shared).map_err(|error| error.to_string())?, remark_on(behaviour)))
 }
 
 /// Returns a share link to the run at its current time. The error is a message for the user.

@@ -86,9 +86,17 @@ enum Phase {
     Settled(SimTime),
 }
 
+/// The entry points of a [`Runner`]. They are called indirectly, so that only a program that creates a runner links
+/// the code that plays scripts.
+struct EntryPoints {
+    run_until: fn(&mut Runner, &mut Simulation, SimTime),
+    notice_fault: fn(&mut Runner, &mut Simulation),
+}
+
 /// Plays a script in one cluster, and holds the results and snapshots so far.
 #[derive(Clone)]
 pub struct Runner {
+    entry_points: &'static EntryPoints,
     pub(super) script: Rc<Script>,
     pub(super) cast: Rc<Cast>,
     pub(super) observer: Observer,
@@ -141,6 +149,7 @@ impl Runner {
 
     fn new(focus: Focus) -> Runner {
         Runner {
+            entry_points: &EntryPoints { run_until: Runner::play_until, notice_fault: Runner::observe_fault },
             script: Rc::default(),
             cast: Rc::default(),
             observer: Observer::new(focus),
@@ -221,6 +230,10 @@ impl Runner {
 
     /// Processes a run's events up to and including `until`, and sends the script steps that become due.
     pub(crate) fn run_until(&mut self, simulation: &mut Simulation, until: SimTime) {
+        (self.entry_points.run_until)(self, simulation, until);
+    }
+
+    fn play_until(&mut self, simulation: &mut Simulation, until: SimTime) {
         loop {
             if self.phase == Phase::Playing {
                 self.react(simulation);
@@ -254,6 +267,10 @@ impl Runner {
 
     /// Records the effects of a fault that began or ended outside a script step.
     pub(crate) fn notice_fault(&mut self, simulation: &mut Simulation) {
+        (self.entry_points.notice_fault)(self, simulation);
+    }
+
+    fn observe_fault(&mut self, simulation: &mut Simulation) {
         if self.phase == Phase::Playing {
             self.observer.inspect_all_nodes(simulation);
             self.observer.see_consequences(simulation, None);

@@ -5,10 +5,10 @@
 //! the [`Driver`], which is tested natively.
 
 mod lane_pool;
+mod loading;
 mod reports;
 
-use crate::in_later_part;
-use faultline_session::driver::{Driver, TrafficReader};
+use faultline_session::driver::Driver;
 use faultline_session::messages::{Request, Response, explain_frames, responses};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
@@ -20,7 +20,6 @@ use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_split_helpers::SplitLoaderError;
 use web_sys::{DedicatedWorkerGlobalScope, MessageChannel, MessageEvent};
 
 /// The worker's state: the session driver and its message channels.
@@ -38,8 +37,11 @@ struct Worker {
     /// The handler for report requests, or `None` until its code has loaded.
     reports: Option<Reports>,
     is_loading: bool,
-    /// Whether the first queued message has already waited for the parser of recorded traffic.
-    has_awaited_reader: bool,
+    has_traffic_reader: bool,
+    has_prefetched: bool,
+    /// Whether the first queued message has already waited for its code. If that is still missing, the message is
+    /// refused, and the next one tries again.
+    has_waited: bool,
     search: Option<Search>,
     /// The helper workers that simulate the run. Only the playground's worker has them.
     lane_pool: Option<LanePool>,
@@ -58,7 +60,7 @@ pub fn start() {
             }
         });
         let mut driver =
-            Driver::with_traffic_reader(|_, _, _| Err(text!("worker.part-not-loaded").to_string()));
+            Driver::without_extensions(|_, _, _| Err(text!("worker.part-not-loaded").to_string()));
         explain_frames(&mut driver);
         RefCell::new(Worker {
             scope,
@@ -69,7 +71,9 @@ pub fn start() {
             waiting: VecDeque::new(),
             reports: None,
             is_loading: false,
-            has_awaited_reader: false,
+            has_traffic_reader: false,
+            has_prefetched: false,
+            has_waited: false,
             search: None,
             lane_pool,
         })
@@ -97,15 +101,8 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
         && !worker.waits_for_lanes()
         && let Some(bytes) = worker.waiting.pop_front()
     {
-        let has_awaited_reader = std::mem::take(&mut worker.has_awaited_reader);
+        let has_waited = std::mem::take(&mut worker.has_waited);
         match postcard::from_bytes(&bytes) {
-            Ok(Request::Released(message))
-                if !has_awaited_reader && Driver::needs_traffic_reader(&message) =>
-            {
-                worker.waiting.push_front(bytes);
-                worker.is_loading = true;
-                wasm_bindgen_futures::spawn_local(load_traffic_reader(owner.clone()));
-            }
             Ok(request)
                 if worker.lane_pool.as_ref().is_some_and(|pool| !pool.direct_lanes(&request).is_empty()) =>
             {
@@ -116,47 +113,18 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
             Ok(Request::PrepareTraces) => {
                 wasm_bindgen_futures::spawn_local(async { drop(reports::load().await) });
             }
-            Ok(request) if worker.reports.is_none() && is_for_reports(&request) => {
+            Ok(request) if !has_waited && !loading::missing(&worker, &request).is_empty() => {
                 worker.waiting.push_front(bytes);
                 worker.is_loading = true;
-                wasm_bindgen_futures::spawn_local(load_reports(owner.clone()));
+                loading::load_and_resume(owner.clone(), loading::missing(&worker, &request));
             }
-            Ok(request) => worker.handle(request),
+            Ok(request) => {
+                loading::prefetch(owner, &mut worker, &request);
+                worker.handle(request);
+            }
             Err(_) => worker.refuse(text!("worker.other-version")),
         }
     }
-}
-
-/// Loads the report code. On failure, the waiting message is rejected and the next request retries.
-async fn load_reports(owner: Rc<RefCell<Worker>>) {
-    let reports = reports::load().await.ok();
-    let mut worker = owner.borrow_mut();
-    (worker.reports, worker.is_loading) = (reports, false);
-    if reports.is_none() {
-        worker.waiting.pop_front();
-        worker.refuse(text!("worker.part-not-loaded"));
-    }
-    drop(worker);
-    resume(&owner);
-}
-
-/// Loads the parser of recorded traffic. On failure, the driver rejects the waiting message and the next one
-/// retries.
-async fn load_traffic_reader(owner: Rc<RefCell<Worker>>) {
-    in_later_part! {
-        traffic,
-        fn traffic_reader() -> Result<TrafficReader, SplitLoaderError> {
-            Ok(faultline_session::replay::read_traffic)
-        }
-    }
-    let reader = traffic_reader().await;
-    let mut worker = owner.borrow_mut();
-    if let Ok(reader) = reader {
-        worker.driver.set_traffic_reader(reader);
-    }
-    (worker.is_loading, worker.has_awaited_reader) = (false, true);
-    drop(worker);
-    resume(&owner);
 }
 
 impl Worker {
@@ -192,6 +160,9 @@ impl Worker {
                         Vec::new()
                     }
                 }
+            }
+            (Some(request), None) if is_for_reports(&request) => {
+                return self.refuse(text!("worker.part-not-loaded"));
             }
             (Some(Request::Released(message)), _) => self.driver.handle(message, &mut clock(&self.scope)),
             (Some(_), _) => return self.refuse(text!("worker.part-not-loaded")),

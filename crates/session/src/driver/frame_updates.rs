@@ -2,11 +2,9 @@
 
 use super::{Driver, leads_to};
 use crate::Session;
-use crate::bill::bill;
-use crate::explanation::{self, Explanation};
+use crate::explanation::Explanation;
 use crate::frame::{Frame, Line, MarkFrame};
-use crate::frames::{branch_frames, cluster_frame, fault_frames};
-use crate::inspector::inspect;
+use crate::frames::{branch_frames, cluster_frame_without_advice, fault_frames};
 use crate::protocol::FromWorker;
 use faultline_cluster::run::ClusterRun;
 
@@ -46,14 +44,14 @@ impl Driver {
 
     /// Explains the designs that this driver simulates, with the figures of a frame that it has just built.
     pub(super) fn explanations(&mut self, frame: &Frame) -> Vec<Explanation> {
-        let Some(session) = &self.session else { return Vec::new() };
+        let (Some(session), Some(extensions)) = (&self.session, self.extensions) else { return Vec::new() };
         let own = || session.clusters().iter().enumerate().filter(|(_, run)| run.is_here());
         let buckets = own().map(|(_, run)| run.buckets().len()).sum();
         let lost = own().map(|(_, run)| run.lost_acknowledged_writes()).sum();
         let state = (buckets, self.sent.lines, lost, session.is_over());
         if self.sent.explained.as_ref().is_none_or(|(known, _)| *known != state) {
             let all =
-                own().flat_map(|(at, _)| explanation::with_figures(session, at, &frame.clusters[at].figures));
+                own().flat_map(|(at, _)| (extensions.explain)(session, at, &frame.clusters[at].figures));
             self.sent.explained = Some((state, all.collect()));
         }
         self.sent.explained.iter().flat_map(|(_, all)| all).cloned().collect()
@@ -73,7 +71,7 @@ impl Driver {
             .iter()
             .zip(labelled)
             .map(|(run, labelled)| {
-                let frame = cluster_frame(session, run, series_from, *labelled);
+                let frame = cluster_frame_without_advice(session, run, series_from, *labelled);
                 *labelled = run.map_version();
                 frame
             })
@@ -90,7 +88,7 @@ impl Driver {
             is_promised: mark.is_promised,
         });
         self.sent.marks = marks.len();
-        Some(Frame {
+        let mut frame = Frame {
             time_ns: session.now().0,
             frontier_ns: session.frontier().0,
             playing: self.playing || self.fast_forward.is_some(),
@@ -107,8 +105,12 @@ impl Driver {
             marks: new_marks.collect(),
             series_from: series_from as u32,
             reset,
-            inspector: self.inspected.and_then(|(cluster, node)| inspect(session, cluster, node)),
-            bill: self.billed.and_then(|cluster| bill(session, cluster)).map(Box::new),
-        })
+            inspector: None,
+            bill: None,
+        };
+        if let Some(extensions) = self.extensions {
+            (extensions.add_details)(self, session, &mut frame);
+        }
+        Some(frame)
     }
 }

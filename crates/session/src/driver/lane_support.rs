@@ -1,5 +1,6 @@
 //! The driver's support for [lanes](crate::lanes), both as the leader and as a lane.
 
+use super::extensions::may_have_script;
 use super::{Driver, FastForward, RecordedIn, SentToPage};
 use crate::Session;
 use crate::bill::by_role;
@@ -13,6 +14,16 @@ use std::rc::Rc;
 pub(super) fn has_recorded_traffic(order: &[u8]) -> bool {
     let opening = postcard::from_bytes(order).ok().and_then(|order: Order| order.opening);
     opening.is_some_and(|opening| opening.recorded.is_some())
+}
+
+/// Whether a serialized instruction opens a script, or asks for more than the picture.
+pub(super) fn needs_extensions(order: &[u8]) -> bool {
+    postcard::from_bytes(order).is_ok_and(|order: Order| {
+        order.scenario.as_deref().is_some_and(may_have_script)
+            || order
+                .watched
+                .is_some_and(|own| own.explains || own.inspected.is_some() || own.billed.is_some())
+    })
 }
 
 impl Driver {
@@ -51,7 +62,8 @@ impl Driver {
     }
 
     pub(crate) fn watched(&self, series_from: u32) -> Watched {
-        Watched { series_from, inspected: self.inspected, billed: self.billed, explains: self.explains }
+        let explains = self.explains && self.has_extensions();
+        Watched { series_from, inspected: self.inspected, billed: self.billed, explains }
     }
 
     /// Executes a serialized instruction from the coordinating worker, and returns this worker's progress.
@@ -102,7 +114,7 @@ impl Driver {
             self.recorded_in = RecordedIn { file_name, text, time_scale, key };
         }
         let session =
-            Session::open(parse(scenario).ok()?, Some(opening.seed), Vec::new(), self.recording.clone());
+            self.open_session(parse(scenario).ok()?, Some(opening.seed), Vec::new(), self.recording.clone());
         self.session.insert(session.ok()?).simulate_only(&opening.own);
         Some(())
     }

@@ -114,7 +114,8 @@ impl Driver {
         {
             self.redrawn(run.scenario)
         } else {
-            let session = Session::open(run.scenario, Some(run.seed), run.commands, self.recording.clone());
+            let session =
+                self.open_session(run.scenario, Some(run.seed), run.commands, self.recording.clone());
             let session = session.map_err(|error| error.to_string())?;
             let moment = moment.min(session.end());
             let answers = self.open(session, play);

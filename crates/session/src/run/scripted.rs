@@ -108,7 +108,8 @@ impl ScriptPlayer {
         let (mut session, begun) = match self.last.take() {
             Some((session, begun)) if begins_alike(&session, &scenario) => (session, begun),
             _ => {
-                let mut session = Session::prepare(scenario.clone(), None, Vec::new(), None)?;
+                let mut session =
+                    Session::prepare(scenario.clone(), None, Vec::new(), None, ClusterRun::new)?;
                 session.state.run_until(start, &session.futures[0].script);
                 let begun = session.state.clone();
                 (session, begun)

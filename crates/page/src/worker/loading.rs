@@ -1,0 +1,98 @@
+//! Loads the parts of the worker's code that are not in the first download.
+
+use super::reports::{self, is_for_reports};
+use super::{Worker, resume};
+use crate::in_later_part;
+use faultline_session::driver::{Driver, TrafficReader};
+use faultline_session::messages::{Extensions, Request};
+use faultline_session::protocol::ToWorker;
+use faultline_texts::text;
+use std::cell::RefCell;
+use std::rc::Rc;
+use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::SplitLoaderError;
+
+#[derive(Clone, Copy)]
+pub enum Code {
+    Extensions,
+    Reports,
+    TrafficReader,
+}
+
+in_later_part! {
+    extensions,
+    fn extensions() -> Result<Extensions, SplitLoaderError> {
+        Ok(Extensions::ALL)
+    }
+}
+
+in_later_part! {
+    traffic,
+    fn traffic_reader() -> Result<TrafficReader, SplitLoaderError> {
+        Ok(faultline_session::replay::read_traffic)
+    }
+}
+
+/// Returns the code that a request needs, and that the worker lacks.
+pub fn missing(worker: &Worker, request: &Request) -> Vec<Code> {
+    let needs = |test: fn(&ToWorker) -> bool| matches!(request, Request::Released(message) if test(message));
+    let all = [
+        (!worker.driver.has_extensions() && needs(Driver::needs_extensions), Code::Extensions),
+        (worker.reports.is_none() && is_for_reports(request), Code::Reports),
+        (!worker.has_traffic_reader && needs(Driver::needs_traffic_reader), Code::TrafficReader),
+    ];
+    all.into_iter().filter_map(|(is_missing, code)| is_missing.then_some(code)).collect()
+}
+
+/// Loads code for the first queued message, and then handles the queue, even if loading has failed.
+pub fn load_and_resume(owner: Rc<RefCell<Worker>>, all: Vec<Code>) {
+    spawn_local(async move {
+        for code in all {
+            drop(load(&owner, code).await);
+        }
+        let mut worker = owner.borrow_mut();
+        (worker.is_loading, worker.has_waited) = (false, true);
+        drop(worker);
+        resume(&owner);
+    });
+}
+
+/// Loads the driver's extensions in the background once the first frame is drawn. A fault tries again, and reports a
+/// failure, because it would go unexplained.
+pub fn prefetch(owner: &Rc<RefCell<Worker>>, worker: &mut Worker, request: &Request) {
+    let is_fault = match request {
+        _ if worker.driver.has_extensions() => return,
+        Request::Released(ToWorker::Drawn) if !worker.has_prefetched => false,
+        Request::Released(ToWorker::Act(_)) => true,
+        _ => return,
+    };
+    worker.has_prefetched = true;
+    let owner = owner.clone();
+    spawn_local(async move {
+        match load(&owner, Code::Extensions).await {
+            Ok(()) => owner.borrow_mut().answer(Vec::new()),
+            Err(_) if is_fault => owner.borrow_mut().refuse(text!("worker.part-not-loaded")),
+            Err(_) => {}
+        }
+    });
+}
+
+async fn load(owner: &RefCell<Worker>, code: Code) -> Result<(), SplitLoaderError> {
+    match code {
+        Code::Extensions => {
+            let extensions = extensions().await?;
+            owner.borrow_mut().driver.set_extensions(extensions);
+        }
+        Code::Reports => {
+            let reports = reports::load().await?;
+            owner.borrow_mut().reports = Some(reports);
+        }
+        Code::TrafficReader => {
+            let reader = traffic_reader().await?;
+            let mut worker = owner.borrow_mut();
+            worker.driver.set_traffic_reader(reader);
+            worker.has_traffic_reader = true;
+        }
+    }
+    Ok(())
+}
