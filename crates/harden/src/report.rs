@@ -84,7 +84,7 @@ pub struct Repair {
     pub prices: Vec<Price>,
     /// The weak spots that remain with all fixes applied.
     pub left: Vec<Row>,
-    /// The overall verdict. `None` while the design has survived all single faults and the confirming
+    /// The verdict on the design with these fixes. `None` while it has survived all single faults and the confirming
     /// searches are still running.
     pub verdict: Option<Verdict>,
     /// For each promise, a sentence that states the result of its confirming search.

@@ -96,7 +96,7 @@ pub struct Message {
     pub from: u16,
     pub to: u16,
     pub kind: String,
-    /// The body as JSON.
+    /// The body as JSON text, cut off if it is long.
     pub body: String,
     /// The 1-based sequence number among messages of the same type on the same link.
     pub nth: u32,

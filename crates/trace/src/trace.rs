@@ -74,7 +74,7 @@ pub struct Trace {
     pub spans: Vec<Span>,
     pub visits: Vec<Visit>,
     /// The request's messages off the critical path, such as asynchronous replication, sorted by send time. A message
-    /// that never arrived is [`Activity::Blocked`], with zero duration.
+    /// that the network blocked is [`Activity::Blocked`], with zero duration. Other undelivered ones are left out.
     pub others: Vec<Span>,
 }
 

@@ -145,7 +145,8 @@ pub struct Cause {
     pub other_faults: Vec<(usize, Role)>,
     /// The first of `other_faults` without which the harm would not have happened.
     pub accessory: Option<usize>,
-    /// The node at which the first traced request's critical path ended, and what was wrong with that node.
+    /// The root cause: the node at which the harm began, and what was wrong with it. For failed or slow requests, it is
+    /// diagnosed from the critical path of the first one that was traced.
     pub root: RootCause,
     /// The root node, and all other nodes at which the mechanism was observed.
     pub nodes: Vec<NodeId>,

@@ -17,8 +17,8 @@ use std::mem::discriminant;
 
 /// A cache counts as warm once it holds this share of the rows that it could hold.
 const WARM_SHARE: f64 = 0.9;
-/// Maximum time for which an overload is attributed to a cache that is warming up, or to an autoscaler's
-/// scale-in.
+/// An overload is blamed on a cache's initial warm-up only this long into the run, and on an autoscaler's scale-in only
+/// if it began at most this long afterwards.
 const ADAPTATION: SimDuration = SimDuration::from_ms(120_000);
 /// The row on which the fault `hot_key` concentrates the load.
 const HOT_KEY: KeyId = 0;

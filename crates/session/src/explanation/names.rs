@@ -23,7 +23,7 @@ pub(super) fn bold(name: impl std::fmt::Display) -> String {
     format!("**{name}**")
 }
 
-/// Joins names with commas and an "and".
+/// Formats names as "a, b and c". More than [`LISTED_MAX`] are abbreviated: "a, b and 3 more".
 pub(super) fn list(mut names: Vec<String>) -> String {
     if names.len() > LISTED_MAX {
         let others = names.split_off(LISTED_MAX - 1).len();
@@ -161,7 +161,8 @@ impl<'a> Names<'a> {
     }
 }
 
-/// Omits the part from each title that has the same part as the one before it: `Ring, node 3 and node 5`.
+/// Drops the part's name from each node title that repeats the previous one's: `Ring, node 5` becomes `node 5` after
+/// `Ring, node 3`.
 pub(super) fn shortened(titles: Vec<String>) -> Vec<String> {
     let short = |(place, title): (usize, &String)| {
         let before = titles[..place].last().and_then(|before| before.rsplit_once(title_separator()));
