@@ -4,7 +4,7 @@
 use faultline_engine::random::mix;
 use faultline_tables::data::{Data, Placement, Shard};
 use faultline_tables::execution::{Arguments, Found, InitialRows, Query, Seed, Targets, Tuple};
-use faultline_tables::plan::{Change, Plan, Purpose, Reach, Statement};
+use faultline_tables::plan::{Change, Field, Plan, Purpose, Reach, Statement, Value};
 use faultline_tables::result::{Join, reduce};
 use faultline_tables::schema::Store;
 use faultline_tables::writes::WrittenRow;
@@ -73,6 +73,8 @@ pub struct Trial {
     pub legs: BTreeMap<(usize, i64), Leg>,
     /// For each route, how many queries on the declared tables one of its queries stands for.
     pub weights: Vec<f64>,
+    /// The partitions of the declared tables that are written beyond those in `asked`.
+    further_partitions: f64,
     /// The simulated rows that were visited.
     visits: u64,
 }
@@ -127,6 +129,8 @@ impl Trial {
             }
             join.take(statement, found.rows);
         }
+        // For each other table of a ring: the written copies, their partitions, and the weight of a copy.
+        let mut copies: BTreeMap<usize, (f64, BTreeSet<i64>, f64)> = BTreeMap::new();
         for written in &trial.written {
             let (segment, table) = (written.segment, data.table(written.segment.table));
             let placement = data.placement(segment.table, segment.index, written.row);
@@ -140,22 +144,41 @@ impl Trial {
                 .routes
                 .iter()
                 .find(|route| route.purpose == Purpose::Copies && route.steps[0].table == segment.table);
-            trial.cost.rows_written +=
+            let weight =
                 if is_insert { 1.0 } else { first } * of_copies.map_or(1.0, |route| route.row_weight);
+            trial.cost.rows_written += weight;
+            if table.store == Store::Ring && segment.table != statement.sources[0] {
+                let (rows, partitions, _) =
+                    copies.entry(segment.table).or_insert((0.0, BTreeSet::new(), weight));
+                *rows += 1.0;
+                partitions.insert(shard);
+            }
+        }
+        for (rows, partitions, weight) in copies.into_values() {
+            // The copies that the scale leaves out are in new partitions as often as the simulated ones.
+            let share = if rows > 1.0 { (partitions.len() - 1) as f64 / (rows - 1.0) } else { 1.0 };
+            trial.further_partitions += share * rows * (weight - 1.0).max(0.0);
         }
         trial.cost.simulated_writes = trial.written.len() as f64;
         trial.cost.queries += trial.cost.rows_written;
         trial.cost.simulated_queries += trial.cost.simulated_writes;
         if statement.write.is_none() && join.next(statement).is_none() {
-            let (output, found) =
-                (&statement.output, join.rows_found() as f64 * weights[statement.routes.len()]);
+            let weight: f64 = statement.main_routes().map(|route| route.row_weight_to_end).product();
+            let (output, found) = (&statement.output, join.rows_found() as f64 * weight);
             trial.rows = join.finish(data, statement);
-            let returned =
-                if output.groups.is_none() { found - output.offset as f64 } else { trial.rows.len() as f64 };
+            let declared = match &output.groups {
+                None => found,
+                Some(_) if trial.rows.is_empty() => 0.0,
+                Some(groups) => {
+                    (trial.rows.len() + output.offset) as f64
+                        * group_weight(data, statement, groups).min(weight.max(1.0))
+                }
+            };
+            let returned = declared - output.offset as f64;
             trial.cost.rows_returned =
                 returned.clamp(0.0, output.limit.map_or(f64::MAX, |limit| limit as f64));
         }
-        trial.cost.shards = trial.asked.len() as f64;
+        trial.cost.shards = trial.asked.len() as f64 + trial.further_partitions;
         Trial { weights, ..trial }
     }
 
@@ -212,6 +235,23 @@ impl Trial {
     }
 }
 
+/// Returns how many combinations of the grouping columns' declared values a simulated one stands for. A column whose
+/// values the statement lists has the same number at every scale.
+fn group_weight(data: &Data, statement: &Statement, groups: &[Field]) -> f64 {
+    let steps = || statement.main_routes().flat_map(|route| &route.steps);
+    let is_listed = |field: &Field| {
+        steps().flat_map(|step| step.seek.iter().chain(&step.filters)).any(|condition| {
+            let is_given = |values: &[Value]| !values.iter().any(|value| matches!(value, Value::Field(_)));
+            condition.field == *field && condition.test.listed().is_some_and(is_given)
+        })
+    };
+    let weight = |field: &Field| {
+        data.table(field.table).columns[field.column].values as f64
+            / data.domain(field.table, field.column) as f64
+    };
+    groups.iter().filter(|field| !is_listed(field)).map(weight).product()
+}
+
 /// Returns the mean cost of each statement of a request, and that of the whole request, over draws of its parameters.
 pub fn mean_costs(data: &Data, plan: &Plan, shards: &dyn Fn(usize) -> Shards) -> (Vec<Cost>, Cost) {
     let (mut each, mut whole) = (vec![Cost::default(); plan.statements.len()], Cost::default());
@@ -221,7 +261,7 @@ pub fn mean_costs(data: &Data, plan: &Plan, shards: &dyn Fn(usize) -> Shards) ->
         for (statement, sum) in plan.statements.iter().zip(&mut each) {
             let trial = Trial::of(data, statement, &arguments, shards);
             *sum = sum.plus(trial.cost, 1.0);
-            whole = whole.plus(Cost { shards: 0.0, ..trial.cost }, 1.0);
+            whole = whole.plus(Cost { shards: trial.further_partitions, ..trial.cost }, 1.0);
             visits += trial.visits + trial.written.len() as u64;
             asked.extend(trial.asked);
         }

@@ -139,6 +139,8 @@ pub struct Route {
     pub row_bytes: u32,
     /// How many rows of the declared tables each result row stands for.
     pub row_weight: f64,
+    /// The same, for a search that no limit ends.
+    pub row_weight_to_end: f64,
     /// The sources from which the route reads a copied column.
     pub copied_sources: Vec<usize>,
 }

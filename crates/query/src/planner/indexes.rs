@@ -327,12 +327,12 @@ pub fn check_combinations(bound: &Bound, conditions: &[Condition]) -> Result<(),
 }
 
 /// Turns choices into steps, with the weights that convert simulated rows to declared ones. Also returns the weight
-/// of a result row.
+/// of a result row, with the limit and without it.
 pub fn steps(
     bound: &Bound,
     choices: Vec<Choice>,
     stop_after: Option<usize>,
-) -> Result<(Vec<Step>, f64), QueryError> {
+) -> Result<(Vec<Step>, [f64; 2]), QueryError> {
     let estimate = |which: usize, stop_after: Option<usize>| {
         let (mut examined, mut rows) = (Vec::new(), 1.0);
         for choice in &choices {
@@ -351,7 +351,7 @@ pub fn steps(
         (examined, rows * share)
     };
     let [(declared, found), (simulated, found_simulated)] = [0, 1].map(|which| estimate(which, stop_after));
-    let [to_end, to_end_simulated] = [0, 1].map(|which| estimate(which, None).0);
+    let [(to_end, all), (to_end_simulated, all_simulated)] = [0, 1].map(|which| estimate(which, None));
     let mut steps = Vec::new();
     for (place, Choice { source, access, key, seek, filters, direction, .. }) in
         choices.into_iter().enumerate()
@@ -374,5 +374,5 @@ pub fn steps(
             weight_to_end,
         });
     }
-    Ok((steps, found / found_simulated))
+    Ok((steps, [found / found_simulated, all / all_simulated]))
 }

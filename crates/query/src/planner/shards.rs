@@ -215,6 +215,7 @@ fn lookup_route(bound: &Bound, routing: &Routing) -> Result<Option<Route>, Query
         is_point: false,
         row_bytes: table.entry_bytes(index),
         row_weight: 1.0,
+        row_weight_to_end: 1.0,
         copied_sources: vec![routing.source],
     }))
 }
@@ -236,7 +237,7 @@ pub fn route(
         table.copy_of.is_some()
             || bound.columns_used(*source).iter().any(|column| table.columns[*column].copy.is_some())
     };
-    let (steps, row_weight) = indexes::steps(bound, choices, stop_after)?;
+    let (steps, [row_weight, row_weight_to_end]) = indexes::steps(bound, choices, stop_after)?;
     Ok(Route {
         purpose: Purpose::Rows,
         reach: routing.reach,
@@ -251,6 +252,7 @@ pub fn route(
             .map(|source| bound.table(*source).bytes_of(bound.columns_used(*source).into_iter()))
             .sum(),
         row_weight,
+        row_weight_to_end,
         copied_sources: sources.iter().copied().filter(reads_copy).collect(),
     })
 }

@@ -105,6 +105,41 @@ fn scaled(store: faultline_tables::schema::Store) -> faultline_tables::data::Dat
 }
 
 #[test]
+fn a_scale_keeps_the_rows_that_are_returned_and_the_partitions_that_are_written() {
+    const POSTS: &str = "CREATE TABLE posts ( -- 200k rows
+        topic INT, -- 8000 values
+        id INT,
+        author INT, -- 4000 values
+        state INT, -- 2 values
+        PRIMARY KEY (topic, id));";
+    let sql = format!("{POSTS} CREATE INDEX ON posts (author, state, id);");
+    let ring = format!(
+        "{POSTS} CREATE TABLE by_author ( -- copy of posts
+        topic INT, id INT, author INT, state INT, PRIMARY KEY (author, topic, id));"
+    );
+    let costs = |tables: &str, store: Store, statement: &str| {
+        [Scale::FULL, Scale(20)].map(|scale| {
+            explained(&Data::new(read_tables(tables, store).unwrap().schema, scale), statement).unwrap().cost
+        })
+    };
+    let is_near = |[full, scaled]: [f64; 2]| (scaled - full).abs() <= 0.1 * full;
+    for statement in [
+        "SELECT topic, COUNT(*) FROM posts GROUP BY topic",
+        "SELECT author, COUNT(*) FROM posts GROUP BY author LIMIT 3000",
+        "SELECT state, COUNT(*) FROM posts GROUP BY state",
+        "SELECT author, COUNT(*) FROM posts WHERE author = ? GROUP BY author",
+        "SELECT author, COUNT(*) FROM posts WHERE topic = ? GROUP BY author",
+        "SELECT COUNT(*) FROM posts",
+        "SELECT id FROM posts WHERE author = ? AND state = 1 ORDER BY id LIMIT 15",
+    ] {
+        let returned = costs(&sql, Store::HashShards, statement).map(|cost| cost.rows_returned);
+        assert!(is_near(returned), "{statement}: {returned:?}");
+    }
+    let partitions = costs(&ring, Store::Ring, "DELETE FROM posts WHERE topic = ?").map(|cost| cost.shards);
+    assert!(partitions[0] > 20.0 && is_near(partitions), "{partitions:?}");
+}
+
+#[test]
 fn scaled_tables_give_the_costs_of_the_declared_ones() {
     use faultline_query::trial::{Shards, mean_costs};
     let data = scaled(faultline_tables::schema::Store::Unsharded);
