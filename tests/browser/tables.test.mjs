@@ -47,6 +47,18 @@ test("a scan is marked, and its index opens beside the original with its figures
   await opened.close();
 });
 
+test("the board quotes the columns in the error of one design's statement, and offers no parts", long, async () => {
+  const opened = await openTables("videos-and-channels", "Normalised SQL");
+  const { page } = opened;
+  await cell(page, "watch", 1).click();
+  await page.locator("#tables-statements").fill("SELECT nope FROM videos WHERE id = ?");
+  await press(page, "Close");
+  await page.getByText(/The request “watch” cannot run: .*channel_id/).waitFor();
+  assert.equal(await page.getByRole("button", { name: /^Add: / }).count(), 0);
+  await opened.takeScreenshot("tables-refused-on-board");
+  await opened.close();
+});
+
 test("a new drawing gets tables by text and by form, and keeps running", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/build`, screen: LAPTOP, colorScheme: "dark" });
   const { page } = opened;

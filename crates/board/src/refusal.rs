@@ -88,9 +88,24 @@ fn with_names(text: &str, drawing: &Drawing) -> String {
         let is_key =
             drawing.kind(bare).is_some() && !ARTICLES.contains(&std::mem::replace(&mut before, word));
         before = word;
-        if is_key { drawing.shown_name(bare) + &word[bare.len()..] } else { word.replace('_', " ") }
+        if is_key {
+            drawing.shown_name(bare) + &word[bare.len()..]
+        } else if is_in_tables(bare, drawing) {
+            word.to_string()
+        } else {
+            word.replace('_', " ")
+        }
     });
     words.collect::<Vec<String>>().join(" ")
+}
+
+/// Whether a word is a name in the SQL of one of the drawing's stores.
+fn is_in_tables(word: &str, drawing: &Drawing) -> bool {
+    let parts = drawing.design()["parts"].as_object().into_iter().flat_map(|parts| parts.values());
+    let texts = parts.filter_map(|part| part.get("database").or(part.get("ring"))?["tables"].as_str());
+    texts
+        .flat_map(|text| text.split(|letter: char| !letter.is_alphanumeric() && letter != '_'))
+        .any(|name| name == word)
 }
 
 /// Extracts the cluster index and part key from a field path such as

@@ -147,3 +147,13 @@ fn chinese_reasons_have_translated_names_and_choices_and_the_chinese_separator()
     assert_ne!(posts, "Posts", "a bundled name has no translation");
     assert_eq!(said, format!("把 {posts} 设为 “后写胜出”"));
 }
+
+#[test]
+fn names_of_tables_keep_their_underscores() {
+    let tables = "CREATE TABLE video_views (id INT PRIMARY KEY);";
+    let drawing = Drawing::new(json!({"parts": {"db": {"database": {"tables": tables}}}, "wires": []}));
+    assert_eq!(
+        in_words("has video_views, and needs last_write_wins", &drawing, |_| None),
+        "has video_views, and needs last write wins"
+    );
+}

@@ -14,8 +14,11 @@ use faultline_scenario::tables::are_statements;
 use faultline_texts::text;
 use serde_json::Value;
 
-/// Returns the name of the request that a field belongs to, if its steps are statements.
+/// Returns the name of the request that a field belongs to, if the field is one of its statements.
 fn request_with_statements<'f>(scenario: &Value, field: &'f str) -> Option<&'f str> {
+    if let Some((_, own)) = field.split_once(".statements.") {
+        return Some(own.rsplit_once('[')?.0);
+    }
     let (name, _) = field.strip_prefix("workload.requests.")?.split_once(".steps")?;
     let step = scenario["workload"]["requests"][name]["steps"][0].as_str()?;
     are_statements(&[step.to_string()]).then_some(name)
@@ -34,11 +37,16 @@ impl Editor {
         // SQL's names must stay as they are, and not be turned into words.
         let of_statement = request_with_statements(&self.design.draft, field)
             .map(|name| text!("board.request-refused", name, problem));
-        let problem = in_words(&self.design.with_choices(field, problem), &drawing, |path| {
-            let switch = self.setting_called(path, cluster, key)?;
-            named = named.or(Some(switch.place));
-            Some(switch.text("label").to_string())
-        });
+        let is_about_sql = of_statement.is_some() || field.ends_with(".tables");
+        let problem = if is_about_sql {
+            problem.clone()
+        } else {
+            in_words(&self.design.with_choices(field, problem), &drawing, |path| {
+                let switch = self.setting_called(path, cluster, key)?;
+                named = named.or(Some(switch.place));
+                Some(switch.text("label").to_string())
+            })
+        };
         self.before = None;
         self.set(all, Change::Refused { field: field.clone(), problem: problem.clone() });
         let blamed = self.design.refusal.as_ref().and_then(|refusal| self.design.switch_at(refusal.place?));
@@ -47,6 +55,7 @@ impl Editor {
         let (wire, rest_runs) = (wire_of(field, &drawing), all.running.rest_runs);
         let earlier = self.toast.take().filter(|toast| toast.tone == Tone::Refused);
         let words = match (blamed, earlier) {
+            _ if let Some(words) = of_statement => words,
             (Some(switch), _) if key.is_empty() => {
                 text!("board.shared-setting-refused", setting = switch.text("label"), problem)
             }
@@ -56,14 +65,13 @@ impl Editor {
             // The reason why a new part could not be wired is more useful than "it reaches nothing".
             (None, Some(earlier)) => earlier.words,
             _ if wire.is_some() && rest_runs => text!("board.wire-idle", problem),
-            _ if let Some(words) = of_statement => words,
             _ if key.is_empty() && field.contains(".steps[") => text!("board.steps-refused", problem),
             _ if key.is_empty() => text!("board.cannot-run", problem),
             _ if rest_runs => text!("board.part-idle", part, problem),
             _ if has_figures => text!("board.part-refused", part, problem),
             _ => text!("board.refused", part, problem),
         };
-        let fixes = if place.is_none() && !key.is_empty() {
+        let fixes = if place.is_none() && !key.is_empty() && !is_about_sql {
             fixes(&self.design.draft, usize::from(cluster), key)
         } else {
             wire.map_or_else(Vec::new, |wire| wire_fixes(&self.design.draft, usize::from(cluster), wire))
