@@ -100,6 +100,8 @@ pub fn explain(data: &Data, statement: &Statement, cost: Cost) -> Explanation {
         ..
     } = &mut explanation;
     sentences.extend(statement.is_sorted.then(|| text!("query.sorted").to_string()));
+    let finds_rows = !is_insert && write.is_some_and(|write| !write.is_by_key);
+    sentences.extend(finds_rows.then(|| text!("query.writes-each").to_string()));
     sentences.extend(
         (!local.is_empty())
             .then(|| text!("query.writes-local", count = local.len(), names = local.join(separator()))),

@@ -4,7 +4,7 @@ use super::explanations;
 use super::run_report::{ClusterReport, Latencies, RunReport};
 use super::table::{self, fault_line, ran};
 use super::verdict::Verdict;
-use faultline_measure::cause::describe;
+use faultline_measure::cause::{describe, is_rejection};
 use faultline_measure::written::{decimals, whole};
 use faultline_session::Session;
 use faultline_session::ending::{DesignResult, Ending};
@@ -77,7 +77,7 @@ fn footer(report: &RunReport) -> Vec<String> {
 fn answers(cluster: &ClusterReport, came: &DesignResult) -> [(&'static str, String); 4] {
     let [share, lost, old, usd] = &came.cells;
     let mut answered = text!("report.brief.answered", share, requests = whole(cluster.operations.invoked));
-    let failures = cluster.causes.iter().filter(|cause| cause.cause != describe(Cause::ConditionFailed));
+    let failures = cluster.causes.iter().filter(|cause| !is_rejection(&cause.cause));
     let causes = failures.map(|cause| format!("{} {}", whole(cause.count), cause.cause));
     if let Some(causes) = causes.reduce(|all, next| format!("{all}, {next}")) {
         answered += &text!("report.brief.not_ok", causes);

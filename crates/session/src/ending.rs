@@ -2,8 +2,10 @@
 //! try next.
 
 use super::frame::{Checked, Figures};
+use faultline_measure::cause::describe;
 use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
+use faultline_workload::operation::Cause;
 
 /// Minimum share of answered requests for which a design still counts as available.
 const ANSWERED_MIN: f64 = 0.999;
@@ -158,6 +160,12 @@ fn inconsistencies(figures: &Figures) -> impl Iterator<Item = String> + '_ {
     of_transactions.into_iter().chain(of_copies).map(|(_, sentence, _)| sentence)
 }
 
+/// Counts the requests that were rejected because their row did not exist. No check of the design rejected those.
+fn without_row(figures: &Figures) -> u64 {
+    let own = figures.causes.iter().filter(|(cause, _)| cause == describe(Cause::NoSuchRow));
+    own.map(|(_, count)| count).sum()
+}
+
 fn wrong(figures: &Figures) -> Wrong {
     if lost(figures) > 0 {
         Wrong::Lost
@@ -169,7 +177,7 @@ fn wrong(figures: &Figures) -> Wrong {
         Wrong::Behind
     } else if figures.stale_reads > 0 {
         Wrong::Old
-    } else if figures.rejected > 0 {
+    } else if figures.rejected > without_row(figures) {
         Wrong::Rejected
     } else {
         Wrong::Nothing

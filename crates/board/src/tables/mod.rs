@@ -9,8 +9,8 @@ pub mod way;
 
 use crate::data::kind;
 use crate::drawing::{fields, inner};
-use crate::{Drawing, Kind, NAME_CHARS_MAX, duplicate_design, rename_design};
-use faultline_query::cures::Cure;
+use crate::{Drawing, Kind, duplicate_design, rename_design};
+use faultline_query::cures::{Cure, CureKind};
 use faultline_query::outline;
 use faultline_query::print::quoted;
 use faultline_scenario::limits::SHARDS_MAX;
@@ -252,9 +252,15 @@ pub fn add_cured_design(
     let key = DesignModel::of(scenario, cluster).stores[cure.part].key.clone();
     duplicate_design(scenario, cluster)?;
     let store = StoreId { cluster: cluster + 1, key };
+    let name = match cure.kind {
+        CureKind::ShardKey => text!("tables.cured.shard-key"),
+        CureKind::Index => text!("tables.cured.index"),
+        CureKind::GlobalIndex => text!("tables.cured.global-index"),
+        CureKind::CopiedColumn => text!("tables.cured.copy"),
+        CureKind::QueryTable => text!("tables.cured.query-table"),
+    };
     // If the name is taken, the copy keeps its numbered one.
-    let _ =
-        rename_design(scenario, store.cluster, &String::from_iter(cure.title.chars().take(NAME_CHARS_MAX)));
+    let _ = rename_design(scenario, store.cluster, name);
     apply_cure(scenario, &store, request, cure);
     add_missing_parts(scenario, store.cluster);
     Ok(store)
