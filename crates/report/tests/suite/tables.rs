@@ -459,7 +459,7 @@ fn workers_write_the_copies_in_a_second_store() {
             ("list", "SELECT title FROM by_channel WHERE channel_id = ?"),
         ];
         let mut file = file(database(source), &requests, faults);
-        file["workload"]["data"] = json!({"videos": {}, "by_channel": {}});
+        (file["duration_ms"], file["workload"]["data"]) = (10_000.into(), json!({"videos": {}, "lists": {}}));
         file["checks"] = json!({"promises": ["stores-agree"]});
         let design = &mut file["clusters"][0]["design"];
         design["parts"]["ring"] = json!({"ring": {"tables": copy}});
@@ -468,7 +468,7 @@ fn workers_write_the_copies_in_a_second_store() {
         design["wires"] = json!([
             ["people", "app"],
             {"from": "app", "to": "db", "data": ["videos"]},
-            {"from": "app", "to": "ring", "data": ["by_channel"]},
+            {"from": "app", "to": "ring", "data": ["lists"]},
             ["db", "log"],
             ["log", "workers"],
             {"from": "workers", "to": "ring", "as": "derive"},
