@@ -190,6 +190,22 @@ test("parts are moved on a phone, too", async () => {
   await opened.close();
 });
 
+test("a part stays on the board while the worker answers an earlier edit", async () => {
+  let release;
+  const released = new Promise((resolve) => (release = resolve));
+  const opened = await openBoard({ answers: { "split_extensions.wasm.xz": (route) => released.then(() => route.continue()) } });
+  await add(opened, "Users", "Database");
+  const id = await part(opened, "Database").getAttribute("id");
+  await opened.page.evaluate((id) => {
+    window.wasGone = false;
+    new MutationObserver(() => (window.wasGone ||= !document.getElementById(id))).observe(document.body, { childList: true, subtree: true });
+  }, id);
+  release();
+  await opened.page.getByText(/^It answers/).waitFor();
+  assert.equal(await opened.page.evaluate(() => window.wasGone), false);
+  await opened.close();
+});
+
 test("a board is built by keyboard alone", async () => {
   const opened = await openBoard();
   const { keyboard } = opened.page;

@@ -128,6 +128,7 @@ impl App {
         self.is_interviewed = false;
         self.boards = Boards::default();
         self.redrawn_at = None;
+        self.latest_edit = None;
         self.changed = 0;
         // Recorded only on leaving, so a user who closes the tab during the introduction sees it again.
         if self.page == Page::First {

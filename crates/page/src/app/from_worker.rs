@@ -39,10 +39,11 @@ impl App {
             | FromWorker::Measured(_)
             | FromWorker::Reported(_)
             | FromWorker::Standing(_) => false,
-            FromWorker::Opened(layout) => self.opened(*layout),
+            FromWorker::Opened(layout) => self.opened(self.with_latest_edit(*layout)),
             FromWorker::Redrawn(layout) => {
+                let layout = self.with_latest_edit(*layout);
                 if let Some(run) = &mut self.player.run {
-                    run.lay_out(Shared::new(*layout));
+                    run.lay_out(Shared::new(layout));
                 }
                 true
             }
@@ -126,6 +127,7 @@ impl App {
 
     /// Shows the worker's refusal of a command. If a link failed to open, returns to the gallery.
     fn refused(&mut self, why: String) -> bool {
+        self.latest_edit = None;
         if let Some(then) = self.then.take() {
             return self.run_deferred(then, None);
         }

@@ -17,6 +17,8 @@ mod sizing;
 mod stage;
 mod view;
 
+pub use redesign::lay_out_all;
+
 use super::board::{BoardCommand, Boards};
 use super::dialog::Anchor;
 use super::faults::Kind;
@@ -347,6 +349,8 @@ pub struct App {
     /// The URL fragment at the time of the user's last change to the run, such as an edit, a fault or a
     /// restart. From then on, the URL tracks the run.
     redrawn_at: Option<String>,
+    /// The scenario after the latest edit, and the number of the worker's answer that will have it.
+    latest_edit: Option<(String, u32)>,
     /// Number of settings that differ from the scenario as opened.
     changed: usize,
     sizing: Option<Box<dyn AnySizing>>,
@@ -436,6 +440,7 @@ impl Component for App {
             fits: 0,
             _focus: FocusKeeper::begin(),
             redrawn_at: None,
+            latest_edit: None,
             changed: 0,
             sizing: None,
             sizes_next: None,

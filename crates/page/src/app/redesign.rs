@@ -5,8 +5,10 @@ use crate::board::{BoardCommand, Boards};
 use crate::route::Route;
 use crate::running::Running;
 use crate::shared::Shared;
+use faultline_board::Drawing;
 use faultline_scenario::document::parse_tree;
 use faultline_session::frame::Layout;
+use faultline_session::layout::lay_out;
 use faultline_session::protocol::{Kept, ToWorker};
 use faultline_texts::text;
 use serde_json::{Map, Value};
@@ -15,6 +17,16 @@ use yew::AttrValue;
 
 /// How long the metrics from before a design change stay visible for comparison, in simulated ns.
 const COMPARED_NS: u64 = 15_000_000_000;
+
+/// Updates a layout with the drawings of an edited scenario, unless the number of designs has changed.
+pub fn lay_out_all(layout: &mut Layout, scenario: &Value) {
+    let designs = scenario["clusters"].as_array().filter(|designs| designs.len() == layout.clusters.len());
+    for (cluster, design) in layout.clusters.iter_mut().zip(designs.into_iter().flatten()) {
+        if !design["design"].is_null() {
+            lay_out(cluster, &Drawing::new(design["design"].clone()));
+        }
+    }
+}
 
 impl App {
     /// Shows an edited design immediately, and has the worker rerun it up to the current time.
@@ -27,8 +39,21 @@ impl App {
         }
         run.lay_out(layout);
         self.requests = Rc::default();
+        let earlier = self.latest_edit.as_ref().map_or(0, |(_, answer)| *answer).max(self.running.answers);
+        self.latest_edit = Some((scenario.clone(), earlier + 1));
         self.send_to_worker(ToWorker::Redraw { scenario });
         true
+    }
+
+    /// Draws the latest edit into the layout of an earlier one. Otherwise the board would go back for as long as the
+    /// worker lags behind.
+    pub(super) fn with_latest_edit(&self, mut layout: Layout) -> Layout {
+        // A layout arrives before its answer is counted.
+        let later = self.latest_edit.as_ref().filter(|(_, answer)| *answer > self.running.answers + 1);
+        if let Some((scenario, _)) = later {
+            lay_out_all(&mut layout, &parse_tree(scenario).unwrap_or_default());
+        }
+        layout
     }
 
     /// Opens the editor for the inspected or visible design, unless an editor is already open.

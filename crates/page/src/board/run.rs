@@ -3,16 +3,14 @@
 use super::compared::{Baseline, Toast};
 use super::state::{Editor, designs, text_of};
 use super::{BoardEditor, BoardEditors, persistence, start};
-use crate::app::Message;
+use crate::app::{Message, lay_out_all};
 use crate::design::{Change, Design};
 use crate::route::Route;
 use crate::shared::Shared;
-use faultline_board::Drawing;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::{as_on_board, with_defaults};
 use faultline_scenario::equivalence::run_alike;
 use faultline_session::frame::Layout;
-use faultline_session::layout::lay_out;
 use faultline_session::protocol::ToWorker;
 use serde_json::Value;
 use std::rc::Rc;
@@ -57,16 +55,8 @@ impl Editor {
 
     /// Returns the run's layout, updated with the edited designs.
     fn laid_out(&self, props: &BoardEditor) -> Shared<Layout> {
-        let designs = designs(&self.design.draft);
-        if designs.len() != props.layout.clusters.len() {
-            return props.layout.clone();
-        }
         let mut layout = (*props.layout).clone();
-        for (cluster, design) in layout.clusters.iter_mut().zip(designs) {
-            if !design["design"].is_null() {
-                lay_out(cluster, &Drawing::new(design["design"].clone()));
-            }
-        }
+        lay_out_all(&mut layout, &self.design.draft);
         Shared::new(layout)
     }
 
