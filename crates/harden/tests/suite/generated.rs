@@ -15,6 +15,10 @@ use serde_json::{Value, json};
 /// Maximum number of parts in a generated design. Larger designs only repeat the same parts.
 const PARTS_MAX: usize = 8;
 const OTHER_SEEDS: [u64; 3] = [77, 78, 79];
+/// The generated designs for which hardening reports that it has found no repair.
+const NOT_REPAIRED: [&str; 1] = [
+    "people0>app1 app1>app2 app2>files3 app1>app4 app4>cache5 cache5>files3 app4>app6 app6>files3 app6>search7",
+];
 
 pub fn cores() -> usize {
     std::thread::available_parallelism().map_or(1, usize::from)
@@ -97,12 +101,15 @@ fn named(wires: String) -> (String, Value) {
 
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
-fn of_a_hundred_generated_designs_at_least_97_hold_against_one_crash() {
+fn a_hundred_generated_designs_hold_against_one_crash_apart_from_the_listed_ones() {
     let number = |name: &str, usual: usize| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
     let designs =
         runnable_sketches().take(number("FAULTLINE_DESIGNS", 100)).skip(number("FAULTLINE_FIRST_DESIGN", 0));
     let failed = failures(designs.map(named), &[NO_LOSS, ANSWERED], "one-crash");
-    assert!(failed.len() <= 3, "{failed:#?}");
+    let is_known =
+        |failure: &&String| NOT_REPAIRED.iter().any(|wires| failure.starts_with(&format!("{wires}: ")));
+    let new = Vec::from_iter(failed.iter().filter(|failure| !is_known(failure)));
+    assert!(new.is_empty(), "{new:#?}");
 }
 
 /// The availability target is low because a third of the users are in the partitioned zone. No lossless
