@@ -1,15 +1,17 @@
 //! The adaptive adversary: observes a run and injects requests and faults according to the run's
-//! [tactics](crate::tactics).
+//! [tactics](crate::tactics). This module acts at planned times, `reactions` on the nodes' events, and `message_faults` on
+//! arriving messages.
 
-use crate::node::NodeEvent;
+mod message_faults;
+mod reactions;
+
 use crate::simulation::MoveQueue;
 use crate::tactics::{self, DurationRange, NodeFault, Tactic, pick};
 use crate::{Job, Lab, MS};
 use faultline_engine::{Purpose, Stream};
-use faultline_lab_model::{Action, MessageFault, Move};
+use faultline_lab_model::{Action, Move};
 use faultline_lab_model::{KEYS_MAX, Request, Workload};
-use faultline_lab_runtime::Role;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Delay between an observed event and the adversary's reaction.
 const JUST_AFTER_NS: u64 = 1_000;
@@ -20,8 +22,6 @@ const SLOWER: u64 = 3;
 /// Time that nodes get to recover, from the end of the adversary's active period until it reads from every node.
 /// Applies only to runs that skip the quiet period and the final requests.
 const RECOVERY_NS: u64 = 700 * MS;
-/// Time that most programs need to replace a leader.
-const FAILOVER_NS: u64 = 1_000 * MS;
 /// Time between the end of all other faults and a permanent crash, so that the cluster can recover first.
 const BEFORE_OUTAGE_NS: u64 = 4_000 * MS;
 /// Maximum number of requests that the adversary sends in an ordinary run.
@@ -34,11 +34,6 @@ const BUSY: f64 = 0.06;
 const BUSY_REQUESTS_MAX: usize = 200;
 /// The number of ids that a busy run requests from one node: enough to exhaust a reserved block of a thousand.
 const BUSY_IDS_MAX: usize = 1_200;
-/// The delay of the duplicate that `Tactic::Echo` makes of a message. It is shorter than any disk sync.
-const ECHO_DELAY: DurationRange = DurationRange(0.01, 0.9);
-/// `Tactic::Echo` stops duplicating messages once the schedule has this many moves, because duplicates multiply in a
-/// program that answers each message with another.
-const ECHO_MOVES_MAX: usize = 300;
 
 pub(crate) struct Adversary<'l> {
     lab: &'l Lab,
@@ -298,224 +293,6 @@ impl<'l> Adversary<'l> {
                 queue.add(Move::new(at_ns, 0, Action::Request { node, body }));
             }
         }
-    }
-
-    /// Lets the event-driven tactics react to an event at `node`. `unsynced` is the number of that node's writes that
-    /// are not yet durable.
-    pub fn observe(
-        &mut self,
-        now_ns: u64,
-        (node, unsynced): (u16, usize),
-        node_event: &NodeEvent,
-        queue: &mut MoveQueue,
-    ) {
-        let (at_ns, clients) = (now_ns + JUST_AFTER_NS, self.lab.nodes);
-        let is_unsynced = unsynced > 0;
-        if now_ns < self.from_ns || at_ns >= self.until_ns {
-            return;
-        }
-        self.race_timer(now_ns, node, node_event, queue);
-        let sent = match node_event {
-            NodeEvent::Received(packet)
-                if node == clients && matches!(packet.envelope.role, Role::Reply(_)) =>
-            {
-                if &*packet.envelope.kind != "error" && self.rng.chance(self.follow_up) {
-                    let (reads, node) =
-                        (self.lab.workload.reads(&self.requests), self.other_node(packet.id.0));
-                    let read = pick(&mut self.rng, &reads);
-                    self.request(at_ns, node, read, queue);
-                }
-                return;
-            }
-            NodeEvent::Sent { to: Ok(to), packet, .. } if node != clients => {
-                Some((*to, &*packet.envelope.kind))
-            }
-            NodeEvent::Waits { is_sync: true, .. } => None,
-            _ => return,
-        };
-        for index in 0..self.tactics.len() {
-            match (&self.tactics[index], sent) {
-                (&Tactic::CrashAfterSend { ref trigger, down, with_all, if_unsynced }, Some((to, kind)))
-                    if (is_unsynced || !if_unsynced) && trigger.fires((node, to), kind, &mut self.rng) =>
-                {
-                    for victim in (0..clients).filter(|other| with_all || *other == node) {
-                        let down_ns = self.draw(down);
-                        if self.inject_node_fault(NodeFault::Crash, victim, (at_ns, down_ns), queue).is_some()
-                            && victim == node
-                        {
-                            self.swap_victim(now_ns, (node, to), at_ns, queue);
-                        }
-                    }
-                }
-                (&Tactic::LoseUnsynced { ref trigger, with_all, hide_peer }, Some((to, kind)))
-                    if is_unsynced
-                        && to != node
-                        && now_ns >= self.cooldown_until_ns
-                        && trigger.fires((node, to), kind, &mut self.rng) =>
-                {
-                    self.lose_unsynced(at_ns, (node, to), with_all, hide_peer, queue);
-                }
-                (&Tactic::CrashBeforeSync { node: own, chance, down }, None)
-                    if own.is_none_or(|own| own == node) && self.rng.chance(chance) =>
-                {
-                    let down_ns = self.draw(down);
-                    self.inject_node_fault(NodeFault::Crash, node, (at_ns, down_ns), queue);
-                }
-                (&Tactic::IsolateSender { ref trigger, wait, cooldown, node_fault }, Some((to, kind)))
-                    if to != clients
-                        && now_ns >= self.cooldown_until_ns
-                        && self.victim.is_none_or(|(victim, _)| victim != node)
-                        && trigger.fires((node, to), kind, &mut self.rng) =>
-                {
-                    let times = (now_ns + self.draw(wait), self.draw(cooldown));
-                    self.replace_victim(node_fault, node, times, queue);
-                }
-                _ => {}
-            }
-        }
-    }
-
-    /// Crashes `node`, which has just sent `peer` a message while it had unsynced writes, and reads from it after its
-    /// restart ([`Tactic::LoseUnsynced`]). `with_all` crashes the other nodes too; otherwise `hide_peer` disables
-    /// `peer`.
-    fn lose_unsynced(
-        &mut self,
-        at_ns: u64,
-        (node, peer): (u16, u16),
-        with_all: bool,
-        hide_peer: Option<NodeFault>,
-        queue: &mut MoveQueue,
-    ) {
-        // While the node is down, the peer can act on the message, for example acknowledge a client's write.
-        let down_ns = self.draw(DurationRange(4.0, 40.0));
-        let Some(crash) = self.inject_node_fault(NodeFault::Crash, node, (at_ns, down_ns), queue) else {
-            return;
-        };
-        if let Action::Crash { keeps_percent: keeps_percent @ 100, .. } =
-            &mut queue.schedule.moves[crash].action
-        {
-            *keeps_percent = 0;
-        }
-        let (up_ns, mut reads_ns) = (at_ns + down_ns, at_ns + down_ns);
-        if with_all {
-            let others_ns = pick(&mut self.rng, &[at_ns, up_ns]);
-            for other in (0..self.lab.nodes).filter(|other| *other != node) {
-                self.inject_node_fault(NodeFault::Crash, other, (others_ns, down_ns), queue);
-            }
-            reads_ns += down_ns;
-        } else if let Some(node_fault) = hide_peer {
-            (0..crash).for_each(|index| queue.end(index, up_ns));
-            let peer = if peer < self.lab.nodes { peer } else { self.other_node(node) };
-            self.replace_victim(node_fault, peer, (up_ns, 0), queue);
-        }
-        // A write or another crash could hide the loss, so they often wait for a failover and a second round of reads.
-        let calm_ns = reads_ns + self.scale * pick(&mut self.rng, &[0, FAILOVER_NS, FAILOVER_NS]);
-        self.cooldown_until_ns = calm_ns;
-        self.next_actions.entry(None).and_modify(|next_ns| *next_ns = (*next_ns).max(calm_ns));
-        for at_ns in BTreeSet::from([reads_ns, calm_ns]) {
-            for read in self.lab.workload.reads(&self.requests) {
-                self.request(at_ns + JUST_AFTER_NS, node, read, queue);
-            }
-        }
-    }
-
-    /// Schedules requests to arrive just before a node's timer fires, so that periodic gossip carries
-    /// unsynced writes. Other protocols send in response to a request, and need no such timing.
-    fn race_timer(&mut self, now_ns: u64, node: u16, node_event: &NodeEvent, queue: &mut MoveQueue) {
-        let needs_unsynced_writes =
-            |tactic: &Tactic| matches!(tactic, Tactic::CrashAfterSend { if_unsynced: true, .. });
-        match node_event {
-            _ if !self.lab.workload.converges() || !self.tactics.iter().any(needs_unsynced_writes) => {}
-            NodeEvent::Sent { packet, .. } if node == self.lab.clients() => {
-                _ = self.request_sent_ns.insert(packet.id.2, now_ns)
-            }
-            NodeEvent::Received(packet) if packet.id.0 == self.lab.clients() => {
-                self.delays_ns.extend(
-                    self.request_sent_ns
-                        .get(&packet.id.2)
-                        .map(|request_sent_ns| (node, now_ns - request_sent_ns)),
-                );
-            }
-            NodeEvent::Waits { for_ns, .. } => {
-                let wait_ns =
-                    self.delays_ns.get(&node).and_then(|delay_ns| for_ns.checked_sub(delay_ns + MS / 2));
-                if let Some(wait_ns) =
-                    wait_ns.filter(|wait_ns| now_ns + wait_ns < self.until_ns && self.rng.chance(0.5))
-                {
-                    let request = self.lab.workload.draw(&mut self.rng, self.keys, &self.requests);
-                    self.request(now_ns + wait_ns + JUST_AFTER_NS, node, request, queue);
-                }
-            }
-            _ => {}
-        }
-    }
-
-    /// Decides whether to lose, delay or duplicate a message that is about to arrive. Returns the fault and the delay in
-    /// ns.
-    pub fn choose_message_fault(
-        &mut self,
-        at_ns: u64,
-        link: (u16, u16),
-        kind: &str,
-        queue: &mut MoveQueue,
-    ) -> Option<(MessageFault, u64)> {
-        if at_ns <= self.from_ns || at_ns >= self.until_ns {
-            return None;
-        }
-        if let [Tactic::RollBack { fate, node_fault }] = self.tactics[..] {
-            return self.roll_back(at_ns, link, node_fault, queue).map(|delay_ns| (fate, delay_ns));
-        }
-        let echoes = |tactic: &Tactic| matches!(tactic, Tactic::Echo { trigger } if trigger.fires(link, kind, &mut self.rng));
-        if queue.schedule.moves.len() < ECHO_MOVES_MAX && self.tactics.iter().any(echoes) {
-            return Some((MessageFault::Duplicated, ECHO_DELAY.draw(&mut self.rng)));
-        }
-        let isolation = self.tactics.iter().find_map(|tactic| match tactic {
-            Tactic::DelayAndIsolate { trigger, node_fault }
-                if at_ns >= self.cooldown_until_ns && trigger.fires(link, kind, &mut self.rng) =>
-            {
-                Some(*node_fault)
-            }
-            _ => None,
-        });
-        if let Some(node_fault) = isolation {
-            let for_ns = self.draw(DurationRange(500.0, 1_800.0)).min(self.until_ns - at_ns);
-            self.inject_node_fault(node_fault, link.1, (at_ns + JUST_AFTER_NS, for_ns), queue)?;
-            self.cooldown_until_ns = at_ns + for_ns + self.draw(DurationRange(50.0, 500.0));
-            return Some((MessageFault::Held, for_ns + self.draw(DurationRange(0.01, 20.0))));
-        }
-        let (fate, delay) = self.tactics.iter().find_map(|tactic| match tactic {
-            Tactic::MessageFault { trigger, fate, delay } if trigger.fires(link, kind, &mut self.rng) => {
-                Some((*fate, *delay))
-            }
-            _ => None,
-        })?;
-        let delay_ns = if fate == MessageFault::Lost { 0 } else { self.draw(delay) };
-        if fate != MessageFault::Lost {
-            self.swap_victim(at_ns, (link.1, link.0), at_ns + delay_ns, queue);
-        }
-        Some((fate, delay_ns))
-    }
-
-    /// May pick the message due at `at_ns` for late delivery ([`Tactic::RollBack`]), and returns its delay in ns if so.
-    /// Schedules a write at the sender just before that delivery, and disables the sender just after it.
-    fn roll_back(
-        &mut self,
-        at_ns: u64,
-        (from, to): (u16, u16),
-        node_fault: NodeFault,
-        queue: &mut MoveQueue,
-    ) -> Option<u64> {
-        if self.victim.is_some() || from.max(to) >= self.lab.nodes || !self.rng.chance(0.5) {
-            return None;
-        }
-        let delay_ns = self.draw(DurationRange(400.0, 1_200.0));
-        let late_ns = at_ns + delay_ns;
-        if let Some(change) = self.lab.workload.random_change(&mut self.rng, &self.requests) {
-            let before_ns = self.draw(DurationRange(15.0, 60.0));
-            self.request(late_ns - before_ns, from, change, queue);
-        }
-        self.replace_victim(node_fault, from, (late_ns + JUST_AFTER_NS, 0), queue);
-        Some(delay_ns)
     }
 
     /// Implements [`Tactic::BareMajority`]: after `damaged` crashes or gets a stale message at `at_ns`, may disable
