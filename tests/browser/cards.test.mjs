@@ -29,9 +29,12 @@ async function goToFault({ page }, name) {
     await page.locator(".speed input").fill("2");
     await reach(ms - 60_000);
   }
-  await page.locator(".speed input").fill("0.5");
+  // Slowly enough that a short fault is not over by the time of the click.
+  for (const [power, until] of [["1.3", ms - 4_000], ["0.5", ms]]) {
+    await page.locator(".speed input").fill(power);
+    await reach(until);
+  }
   await page.keyboard.press("Escape");
-  await reach(ms);
   await page.locator(".transport .play").click();
 }
 

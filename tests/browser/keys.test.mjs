@@ -50,6 +50,9 @@ test("a key has a value on each replica, a typed one only a home, and a partitio
   const gif = await readFile(await download.path());
   assert.deepEqual([download.suggestedFilename(), gif.toString("latin1", 0, 6), gif.readUInt16LE(6)], ["video-views.gif", "GIF89a", 960]);
   assert.ok(gif.length > 20_000, "the frames are not empty");
+
+  await page.reload();
+  await sql.locator(".key-why", { hasText: "“<zebras>” sorts into N–Z, so shard 2 stores it. Sorting begins" }).waitFor();
   opened.assertNoProblems();
   await opened.close();
 });

@@ -298,8 +298,7 @@ impl<'l> Simulation<'l> {
         let (nth, kind) = (latest.1, &*packet.envelope.kind);
         self.journal.iter_mut().for_each(|journal| journal.note_due(packet.id, at_ns, nth));
         let index = self.queue.on_messages.get(&(at_ns, from, to, nth)).copied().or_else(|| {
-            let (fate, for_ns) =
-                self.adversary.as_mut()?.choose_message_fault(at_ns, (from, to), kind, &mut self.queue)?;
+            let (fate, for_ns) = self.adversary.as_mut()?.choose_message_fault(way, kind, &mut self.queue)?;
             Some(self.queue.add(Move::new(
                 at_ns,
                 for_ns,

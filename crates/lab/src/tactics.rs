@@ -7,7 +7,7 @@
 
 use crate::{Job, Kinds, Lab, MS};
 use faultline_engine::Stream;
-use faultline_lab_model::{FaultKind, MessageFault};
+use faultline_lab_model::{FaultKind, MessageFault, Workload};
 
 /// A range of durations in ms, sampled log-uniformly.
 #[derive(Clone, Copy, Debug)]
@@ -64,12 +64,20 @@ pub(crate) enum Tactic {
     },
     /// Crashes a node whenever a matching message leaves it while it has unsynced writes, and reads from it after its restart.
     /// With `hide_peer`, all other faults then end and the message's receiver is disabled, so that it cannot restore what
-    /// was lost.
+    /// was lost. With `only_peer`, the node's messages to the others are lost, as if it had crashed during a broadcast.
     LoseUnsynced {
         trigger: Trigger,
         with_all: bool,
         hide_peer: Option<NodeFault>,
+        only_peer: bool,
     },
+    /// Lets a matching message and its reply through, sends a request to its sender, and loses all that the sender says
+    /// from then on. So one leader after another is left with a change that no other node has.
+    SilenceSender {
+        trigger: Trigger,
+    },
+    /// Crashes one node more than ten times in a row, and sends it a request after each restart.
+    CrashLoop,
     /// Duplicates matching messages, and delivers each copy before a sync that the original started can complete.
     Echo {
         trigger: Trigger,
@@ -157,6 +165,8 @@ pub(crate) fn draw(lab: &Lab, job: &Job, rng: &mut Stream) -> Vec<Tactic> {
         14..22 => draw.early_acknowledgement(),
         22..27 => draw.second_reply(),
         27..31 => draw.stale_node(),
+        31..37 => draw.silenced_leaders(),
+        37..41 => draw.crash_loop(),
         _ => None,
     };
     if let Some(pair) = pair {
@@ -271,6 +281,7 @@ impl Draw<'_> {
             trigger: Trigger { kind, from: None, to: None, chance: 1.0 },
             with_all: self.rng.chance(0.2),
             hide_peer: self.rng.chance(0.6).then_some(hide_peer),
+            only_peer: self.allowed(FaultKind::Loss).is_some() && self.rng.chance(0.5),
         }
     }
 
@@ -306,6 +317,19 @@ impl Draw<'_> {
             delay: DurationRange::INSTANT,
         };
         Some([echo, loss].into_iter().chain(self.partition()).collect())
+    }
+
+    fn silenced_leaders(&mut self) -> Option<Vec<Tactic>> {
+        self.allowed(FaultKind::Loss)?;
+        self.allowed(FaultKind::Partition)?;
+        let trigger = Trigger { kind: self.busiest_kind(), from: None, to: None, chance: 0.5 };
+        (self.lab.workload == Workload::LinKv).then(|| vec![Tactic::SilenceSender { trigger }])
+    }
+
+    /// Only ids depend on the number of restarts, and restarts are costly for larger programs.
+    fn crash_loop(&mut self) -> Option<Vec<Tactic>> {
+        self.allowed(FaultKind::Crash)?;
+        (self.lab.workload == Workload::UniqueIds).then(|| vec![Tactic::CrashLoop])
     }
 
     fn stale_node(&mut self) -> Option<Vec<Tactic>> {

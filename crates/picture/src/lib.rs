@@ -65,7 +65,7 @@ pub use rect::Rect;
 pub use ring::{Ring, RingRange, TRACK_WIDTH};
 pub use scene::Scene;
 pub use shards::ShardColumn;
-pub use state::{CardState, Tone};
+pub use state::{CardState, Tone, ring_share};
 pub use wires::{Wire, WireUse};
 
 use faultline_board::layout::{Pair, Placed};

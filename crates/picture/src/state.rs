@@ -215,6 +215,18 @@ fn trouble<'a>(Node { now, condition, .. }: &Node<'a>) -> Option<&'a str> {
     })
 }
 
+/// Says what share of the ring a node owns.
+pub fn ring_share(node: &NodeLayout) -> String {
+    let percent = 100.0 * node.arcs.iter().map(|(_, length)| length).sum::<f32>();
+    let tenths = (10.0 * percent).round() as u32;
+    let percent = if tenths < 20 {
+        format!("{}.{}", tenths / 10, tenths % 10)
+    } else {
+        (percent.round() as u32).to_string()
+    };
+    text!("picture.owns", percent)
+}
+
 /// Returns the status of a single node, with the most important clause first, because the end may not fit.
 fn of_node(node: &Node) -> String {
     let Node { fixed, now, condition, .. } = *node;
@@ -230,14 +242,7 @@ fn of_node(node: &Node) -> String {
     clauses.extend(now.lease.map(|(token, is_over)| text!("picture.lease", token, is_over)));
     clauses.splice(0..0, now.skew().filter(|_| now.up).map(|skew| text!("picture.skew", skew)));
     if fixed.role == RING_NODE && (clauses.is_empty() || condition == Condition::Full && clauses.len() == 1) {
-        let share: f32 = fixed.arcs.iter().map(|(_, length)| length).sum();
-        let tenths = (share * 1_000.0).round() as u32;
-        let percent = if tenths < 20 {
-            format!("{}.{}", tenths / 10, tenths % 10)
-        } else {
-            ((tenths + 5) / 10).to_string()
-        };
-        clauses.push(text!("picture.owns", percent));
+        clauses.push(ring_share(fixed));
     }
     let has_cores = now.up && !fixed.machine_type.is_empty();
     if has_cores && now.bottleneck.is_none() && (clauses.is_empty() || now.load >= LOAD_NAMED_FROM) {

@@ -259,7 +259,9 @@ fn why_there(run: &ClusterRun, part: usize, key: &str, placement: &Placement, is
             text!("follow.hashed", key, is_indirect, hash, range, number = index + 1)
         }
         Home::Shard { index, range, .. } => {
-            text!("follow.sorted", key, is_indirect, range, number = index + 1)
+            let why = text!("follow.sorted", key, is_indirect, range, number = index + 1);
+            let sorts_whole = is_indirect || key.starts_with(|first: char| first.is_ascii_alphabetic());
+            if sorts_whole { why } else { text!("follow.from-first-letter", why) }
         }
         Home::Token { skips_nodes, .. } => {
             let (count, zones) = (placement.owners.len(), &run.blueprint().directory.zones_of);

@@ -150,7 +150,9 @@ impl<'t> Facts<'t> {
         let is_new = |name: &String| self.column(name).is_none();
         let mut keyed = key.iter().cloned().chain(names(own, &own.shard_key));
         if let Some(column) = keyed.find(|name| is_new(name) && name != last) {
-            return Some((Mistake::Incomplete, text!("model.unknown-key-column", table, column)));
+            let why = text!("model.unknown-key-column", table, column);
+            let with_bucket = self.task.current.first().map(|period| text!("model.bucket", why, period));
+            return Some((Mistake::Incomplete, with_bucket.unwrap_or(why)));
         }
         let (identifying, claimed) = (unique_keys(grain), unique_keys(own));
         let identifies =

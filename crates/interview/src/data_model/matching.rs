@@ -1,31 +1,12 @@
 //! Checks that a candidate's statements do what a request asks, and that their writes reach every copy.
 
-use super::facts::{Facts, names, unique_keys};
+use super::facts::{Facts, names};
 use super::meaning::{List, Meaning, Rows, Verb, Written};
 use super::{Finding, Mistake, ModelRequest};
 use faultline_tables::data::Data;
 use faultline_tables::plan::{Plan, Purpose};
-use faultline_tables::schema::{Store, Table};
+use faultline_tables::schema::Table;
 use faultline_texts::text;
-
-/// The clauses that make a statement atomic or conditional. They do not change which rows it touches.
-const GUARDS: [&str; 4] = [" FOR UPDATE", " IF ", " ON DUPLICATE KEY ", " ON CONFLICT"];
-
-fn without_comments(statements: &str) -> String {
-    let code = statements.lines().map(|line| line.split("--").next().unwrap_or_default());
-    Vec::from_iter(code.flat_map(str::split_whitespace)).join(" ")
-}
-
-/// Returns statements without their comments and guards, which the simulator does not run.
-pub(super) fn without_guards(statements: &str) -> String {
-    let code = without_comments(statements);
-    let plain = |statement: &'_ str| {
-        let upper = statement.to_ascii_uppercase();
-        statement[..GUARDS.iter().filter_map(|guard| upper.find(guard)).min().unwrap_or(upper.len())]
-            .to_string()
-    };
-    Vec::from_iter(code.split(';').map(plain)).join(";")
-}
 
 /// A request on the facts, and a candidate's plan for it.
 pub(super) struct Match<'m> {
@@ -43,36 +24,6 @@ impl Match<'_> {
         let problem = self.wrong_condition(&own).or_else(|| self.wrong_result(&own));
         let unwritten = || self.wanted.written.iter().find_map(|wanted| self.unwritten(wanted, &own));
         problem.map(|problem| (Mistake::Incomplete, problem)).or_else(unwritten)
-    }
-
-    /// Checks that an exclusive request can refuse its second caller: by a guard in the `text` of its statements, by a
-    /// further condition on its update, or by a unique key.
-    pub fn race(&self, text: &str) -> Option<Finding> {
-        if !self.request.exclusive {
-            return None;
-        }
-        let code = without_comments(text).to_ascii_uppercase();
-        let refuses = |written: &Written| {
-            let table = self.data.table(written.rows.table);
-            match written.verb {
-                Verb::Update => {
-                    self.request.knows.iter().any(|column| written.rows.selected_by.contains(column))
-                }
-                // An insert on a ring overwrites. A generated key is new to every caller.
-                Verb::Insert if table.store != Store::Ring => self.facts.grain(table).is_some_and(|fact| {
-                    let natural = unique_keys(fact).split_off(1);
-                    let is_natural = |key: &Vec<String>| {
-                        natural.iter().any(|all| key.iter().all(|name| all.contains(name)))
-                    };
-                    unique_keys(table).iter().any(is_natural)
-                }),
-                _ => false,
-            }
-        };
-        let is_safe = code.contains(" FOR UPDATE")
-            || code.contains(" IF ")
-            || Meaning::of(self.data, self.plan).written.iter().any(refuses);
-        (!is_safe).then(|| (Mistake::Race, text!("model.race.said", name = self.request.name)))
     }
 
     fn wrong_condition(&self, own: &Meaning) -> Option<String> {

@@ -5,6 +5,7 @@
 //!
 //! 1. `facts` recognises what each of their tables holds, and gives it the question's sizes.
 //! 2. `matching` checks that each statement has the `meaning` of its request, and that every copy is written.
+//!    `guards` checks that only one of two callers can book a row.
 //! 3. `costs` finds the requests that get slower as data or shards are added.
 //! 4. [`ModelReview`] runs the requests on the store that the candidate has drawn, behind a service. Caches and queues
 //!    are left out, so that they cannot hide a slow query.
@@ -13,6 +14,7 @@
 
 mod costs;
 mod facts;
+mod guards;
 mod matching;
 mod meaning;
 mod review;

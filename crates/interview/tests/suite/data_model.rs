@@ -191,6 +191,51 @@ fn a_statement_that_does_something_else_earns_nothing() {
 }
 
 #[test]
+fn a_bucket_of_the_candidates_own_is_answered_with_the_column_to_use() {
+    let bucketed = tables("bucket INT, PRIMARY KEY ((list_id, bucket), member_id)");
+    assert_only(&mistakes(&ring(), &bucketed, &[]), Mistake::Incomplete, "bucket of time, use day");
+}
+
+#[test]
+fn only_a_guard_that_refuses_the_second_buyer_ends_the_race() {
+    let question = include_str!("../../../../static/interviews/booking-seats.json");
+    let task = QuestionFile::parse(question).unwrap().data_model.unwrap();
+    let seat = "WHERE concert_id = :concert AND seat = :seat";
+    let update = format!("UPDATE seats SET state = 1, holder_id = :buyer {seat}");
+    let insert =
+        "INSERT INTO tickets (ticket_id, concert_id, seat, buyer_id) VALUES (?, :concert, :seat, :buyer)";
+    let lock = format!("SELECT state FROM seats {seat} FOR UPDATE");
+    // The samples with a unique seat in `tickets`, on a ring, and without either.
+    let [unique, on_ring, plain] = [0, 1, 2].map(|index| &task.samples[index]);
+    for (sample, book, is_race) in [
+        (plain, format!("BEGIN; {lock}; {update}; {insert}; COMMIT"), false),
+        (plain, format!("{lock}; {update}; {insert}"), true),
+        (plain, format!("BEGIN; {update}; {lock}; {insert}; COMMIT"), true),
+        (plain, format!("BEGIN; {}; {update}; {insert}; COMMIT", lock.replace("state", "seat")), true),
+        (on_ring, format!("{update} IF state = 0; {insert}"), false),
+        (on_ring, format!("{update} IF EXISTS; {insert}"), true),
+        (on_ring, format!("{update}; {insert} IF NOT EXISTS"), true),
+        (unique, format!("BEGIN; {insert}; {update}; COMMIT"), false),
+        (
+            unique,
+            format!("BEGIN; {insert} ON DUPLICATE KEY UPDATE buyer_id = :buyer; {update}; COMMIT"),
+            true,
+        ),
+    ] {
+        let mut answer = sample.answer(&task);
+        answer.statements.insert("book".into(), book.clone());
+        let review = ModelReview::of(
+            &task,
+            &answer,
+            &json!({"parts": {"store": sample.store.clone().unwrap_or(sharded())}}),
+        );
+        let found = Results::default().settle(|results| review.mistakes(&task, results));
+        let kinds = Vec::from_iter(found.iter().map(|(mistake, _)| *mistake));
+        assert_eq!(kinds, Vec::from_iter(is_race.then_some(Mistake::Race)), "{book}: {found:?}");
+    }
+}
+
+#[test]
 fn a_sound_model_on_a_slow_store_fails_in_the_run() {
     let slow = json!({"database": {"hash_shards": 4, "read_service": {"constant_ms": 150}}});
     assert_only(&mistakes(&slow, &tables(BY_LIST), &[]), Mistake::TooSlow, "“newest”");

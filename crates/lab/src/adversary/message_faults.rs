@@ -1,8 +1,9 @@
 //! The tactics that lose, delay or duplicate a message as it arrives.
 
-use super::{Adversary, JUST_AFTER_NS};
+use super::{Adversary, JUST_AFTER_NS, Silence};
 use crate::simulation::MoveQueue;
 use crate::tactics::{DurationRange, NodeFault, Tactic};
+use faultline_engine::world::InFlight;
 use faultline_lab_model::MessageFault;
 
 /// The delay of the duplicate that `Tactic::Echo` makes of a message. It is shorter than any disk sync.
@@ -16,13 +17,19 @@ impl Adversary<'_> {
     /// ns.
     pub fn choose_message_fault(
         &mut self,
-        at_ns: u64,
-        link: (u16, u16),
+        way: InFlight,
         kind: &str,
         queue: &mut MoveQueue,
     ) -> Option<(MessageFault, u64)> {
+        let (at_ns, link) = (way.arrives.0, (way.from.0, way.to.0));
         if at_ns <= self.from_ns || at_ns >= self.until_ns {
             return None;
+        }
+        let covers = |silence: &Silence| {
+            silence.node == link.0 && silence.except != Some(link.1) && silence.sent_ns.contains(&way.sent.0)
+        };
+        if self.silence.as_ref().is_some_and(covers) {
+            return Some((MessageFault::Lost, 0));
         }
         if let [Tactic::RollBack { fate, node_fault }] = self.tactics[..] {
             return self.roll_back(at_ns, link, node_fault, queue).map(|delay_ns| (fate, delay_ns));

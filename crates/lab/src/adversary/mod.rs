@@ -12,6 +12,7 @@ use faultline_engine::{Purpose, Stream};
 use faultline_lab_model::{Action, Move};
 use faultline_lab_model::{KEYS_MAX, Request, Workload};
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 
 /// Delay between an observed event and the adversary's reaction.
 const JUST_AFTER_NS: u64 = 1_000;
@@ -34,6 +35,17 @@ const BUSY: f64 = 0.06;
 const BUSY_REQUESTS_MAX: usize = 200;
 /// The number of ids that a busy run requests from one node: enough to exhaust a reserved block of a thousand.
 const BUSY_IDS_MAX: usize = 1_200;
+/// The number of restarts in a crash loop, and of the requests before it. Both counts reach two digits.
+const CRASH_LOOP_LENGTH: u64 = 12;
+/// Time between two crashes of a crash loop.
+const CRASH_LOOP_GAP_NS: u64 = 40 * MS;
+
+/// The messages that are lost: those that `node` sends during `sent_ns`, unless they go to `except`.
+struct Silence {
+    node: u16,
+    sent_ns: RangeInclusive<u64>,
+    except: Option<u16>,
+}
 
 pub(crate) struct Adversary<'l> {
     lab: &'l Lab,
@@ -64,6 +76,7 @@ pub(crate) struct Adversary<'l> {
     victim: Option<(u16, usize)>,
     /// The node that was disabled before `victim`.
     former_victim: Option<u16>,
+    silence: Option<Silence>,
     cooldown_until_ns: u64,
     outage: Option<u16>,
     /// The send time of each client request, by call number.
@@ -90,6 +103,7 @@ impl<'l> Adversary<'l> {
                         + pick(&mut rng, &[DurationRange::INSTANT, DurationRange(1.0, 1_000.0)])
                             .draw(&mut rng),
                 ),
+                Tactic::CrashLoop => next_actions.insert(Some(index), begin_ns),
                 Tactic::StaleNode { .. } => next_actions
                     .insert(Some(index), from_ns + scale * DurationRange(400.0, 1_200.0).draw(&mut rng)),
                 Tactic::Random { every, .. } | Tactic::RepeatTimestamp { every, .. } => {
@@ -108,6 +122,7 @@ impl<'l> Adversary<'l> {
                         | Tactic::LoseUnsynced { .. }
                         | Tactic::StaleNode { .. }
                         | Tactic::RollBack { .. }
+                        | Tactic::SilenceSender { .. }
                 )
             });
         let is_busy = rng.chance(BUSY);
@@ -151,6 +166,7 @@ impl<'l> Adversary<'l> {
             crashes: 0,
             victim: None,
             former_victim: None,
+            silence: None,
             cooldown_until_ns: 0,
             outage,
             request_sent_ns: BTreeMap::new(),
@@ -166,13 +182,12 @@ impl<'l> Adversary<'l> {
     /// Injects the next time-driven request or fault that is due at `now_ns`. Stops the adversary if its time is up.
     pub fn inject_due(&mut self, now_ns: u64, queue: &mut MoveQueue) {
         let at_ns = now_ns + JUST_AFTER_NS;
-        let Some(turn) = self
-            .next_actions
-            .iter()
-            .find(|(_, due_ns)| **due_ns == now_ns && now_ns < self.until_ns)
-            .map(|(turn, _)| *turn)
-        else {
+        if now_ns >= self.until_ns {
             return self.finish(queue);
+        }
+        // A reaction may have postponed the action that was due.
+        let Some((&turn, _)) = self.next_actions.iter().find(|(_, due_ns)| **due_ns == now_ns) else {
+            return;
         };
         self.next_actions.remove(&turn);
         let (node, mut again) = (self.any_node(), None);
@@ -232,6 +247,7 @@ impl<'l> Adversary<'l> {
                 again = Some(every);
             }
             Some(Tactic::StaleNode { node_fault }) => self.leave_behind(node_fault, node, at_ns, queue),
+            Some(Tactic::CrashLoop) => self.crash_loop(node, at_ns, queue),
             Some(_) => {}
         }
         if let Some(again) = again {
@@ -250,6 +266,18 @@ impl<'l> Adversary<'l> {
             self.request(at_ns + for_ns / 10 * 9, other, change, queue);
         }
         self.request(at_ns + for_ns, node, self.lab.workload.reads(&[])[0], queue);
+    }
+
+    /// Sends `node` a burst of requests, and then restarts it again and again ([`Tactic::CrashLoop`]).
+    fn crash_loop(&mut self, node: u16, at_ns: u64, queue: &mut MoveQueue) {
+        let request = self.lab.workload.draw(&mut self.rng, self.keys, &self.requests);
+        for turn in 0..CRASH_LOOP_LENGTH {
+            let crash_ns = at_ns + (turn + 1) * CRASH_LOOP_GAP_NS;
+            queue.add(Move::new(crash_ns, MS, Action::Crash { node, keeps_percent: 0 }));
+            self.request(at_ns + turn * MS, node, request, queue);
+            self.request(crash_ns + 2 * MS, node, request, queue);
+        }
+        self.until_ns = self.until_ns.max(at_ns + (CRASH_LOOP_LENGTH + 1) * CRASH_LOOP_GAP_NS);
     }
 
     /// Sets a node's clock back to the value it had at an earlier request or at first startup, then sends the node a

@@ -1,6 +1,6 @@
 //! The tactics that react to an event at a node, such as a sent message or a disk sync.
 
-use super::{Adversary, JUST_AFTER_NS};
+use super::{Adversary, JUST_AFTER_NS, Silence};
 use crate::MS;
 use crate::node::NodeEvent;
 use crate::simulation::MoveQueue;
@@ -11,6 +11,8 @@ use std::collections::BTreeSet;
 
 /// Time that most programs need to replace a leader.
 const FAILOVER_NS: u64 = 1_000 * MS;
+/// Time that a message and its reply need at most, including a disk sync.
+const EXCHANGE_NS: u64 = 15 * MS;
 
 impl Adversary<'_> {
     /// Lets the event-driven tactics react to an event at `node`. `unsynced` is the number of that node's writes that
@@ -60,13 +62,24 @@ impl Adversary<'_> {
                         }
                     }
                 }
-                (&Tactic::LoseUnsynced { ref trigger, with_all, hide_peer }, Some((to, kind)))
+                (&Tactic::LoseUnsynced { ref trigger, with_all, hide_peer, only_peer }, Some((to, kind)))
                     if is_unsynced
                         && to != node
                         && now_ns >= self.cooldown_until_ns
                         && trigger.fires((node, to), kind, &mut self.rng) =>
                 {
+                    if only_peer {
+                        self.silence = Some(Silence { node, sent_ns: now_ns..=now_ns, except: Some(to) });
+                    }
                     self.lose_unsynced(at_ns, (node, to), with_all, hide_peer, queue);
+                }
+                (Tactic::SilenceSender { trigger }, Some((to, kind)))
+                    if to != clients
+                        && now_ns >= self.cooldown_until_ns
+                        && self.victim.is_none_or(|(victim, _)| victim != node && victim != to)
+                        && trigger.fires((node, to), kind, &mut self.rng) =>
+                {
+                    self.silence_sender(at_ns, node, queue);
                 }
                 (&Tactic::CrashBeforeSync { node: own, chance, down }, None)
                     if own.is_none_or(|own| own == node) && self.rng.chance(chance) =>
@@ -130,6 +143,20 @@ impl Adversary<'_> {
                 self.request(at_ns + JUST_AFTER_NS, node, read, queue);
             }
         }
+    }
+
+    /// Sends `node` a change that it cannot pass on, and isolates it once the replies to its earlier messages have
+    /// arrived ([`Tactic::SilenceSender`]).
+    fn silence_sender(&mut self, at_ns: u64, node: u16, queue: &mut MoveQueue) {
+        if let Some(change) = self.lab.workload.random_change(&mut self.rng, &self.requests) {
+            self.request(at_ns, node, change, queue);
+        }
+        self.silence = Some(Silence { node, sent_ns: at_ns..=at_ns + EXCHANGE_NS, except: None });
+        // By the end of the cooldown, the former victim has heard that it was replaced.
+        let cooldown_ns = self.draw(DurationRange(150.0, 250.0));
+        self.replace_victim(NodeFault::Isolate, node, (at_ns + EXCHANGE_NS, cooldown_ns), queue);
+        // Other requests would give the next leader a newer log.
+        self.next_actions.remove(&None);
     }
 
     /// Schedules requests to arrive just before a node's timer fires, so that periodic gossip carries

@@ -6,8 +6,10 @@ use crate::clipboard;
 use crate::dialog::Anchor;
 use crate::playground::Question;
 use crate::sharing;
+use crate::site;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
+use faultline_session::frame::Layout;
 use faultline_session::messages::Request;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
@@ -62,8 +64,21 @@ impl App {
 
     pub(super) fn follow_key(&mut self, name: String) -> bool {
         self.player.send_to_worker(Request::FollowKey(name.clone()));
+        if let Some((storage, run)) = site::session_storage().zip(self.player.run.as_ref()) {
+            let _ = storage.set_item(&followed_key_item(&run.layout), &name);
+        }
         self.typed_key = name;
         true
+    }
+
+    /// Follows the key that the user last typed for this scenario, so that it survives a reload.
+    pub(super) fn resume_following(&mut self, layout: &Layout) {
+        let kept =
+            site::session_storage().and_then(|storage| storage.get_item(&followed_key_item(layout)).ok()?);
+        self.typed_key = kept.unwrap_or_default();
+        if !self.typed_key.is_empty() {
+            self.player.send_to_worker(Request::FollowKey(self.typed_key.clone()));
+        }
     }
 
     pub(super) fn fit(&mut self) -> bool {
@@ -197,4 +212,9 @@ fn show_pictures() {
     if controls.top() >= stage.bottom() && stage.top() < -ABOVE_MAX {
         pictures.scroll_into_view();
     }
+}
+
+/// Returns the name under which session storage keeps a scenario's followed key.
+fn followed_key_item(layout: &Layout) -> String {
+    format!("faultline-key-{}", layout.scenario_name)
 }

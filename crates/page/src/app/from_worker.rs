@@ -100,7 +100,7 @@ impl App {
             // The stored scenario texts belong to the previous run.
             let Running { answers, restores, .. } = *self.running;
             self.running = Shared::new(Running { answers, restores, ..Running::default() });
-            self.typed_key.clear();
+            self.resume_following(&layout);
             self.resume_history();
         }
         self.choose_board(&layout, is_new);

@@ -4,8 +4,8 @@
 
 use super::App;
 use crate::route::{self, Route};
+use crate::site::session_storage;
 use faultline_session::protocol::{Resumption, Steps, ToWorker};
-use web_sys::Storage;
 
 #[derive(Default)]
 pub struct Stored {
@@ -15,10 +15,6 @@ pub struct Stored {
     pub is_sized: bool,
     pub can_undo: bool,
     pub can_redo: bool,
-}
-
-fn storage() -> Option<Storage> {
-    web_sys::window()?.session_storage().ok().flatten()
 }
 
 fn key_of(route: &Route) -> String {
@@ -42,7 +38,8 @@ impl App {
             _ if route.keeps_board() => (key_of(&route), Resumption::Board),
             _ => (key_of(&route), Resumption::IfSame),
         };
-        let earlier = storage().and_then(|storage| serde_json::from_str(&storage.get_item(&key).ok()??).ok());
+        let earlier =
+            session_storage().and_then(|storage| serde_json::from_str(&storage.get_item(&key).ok()??).ok());
         self.history = Stored { key: key_of(&route), ..Stored::default() };
         self.send_to_worker(ToWorker::Resume { earlier, how });
     }
@@ -50,7 +47,7 @@ impl App {
     pub(super) fn store_history(&mut self, steps: &Steps) -> bool {
         (self.history.can_undo, self.history.can_redo) = (steps.history.can_undo(), steps.history.can_redo());
         // If storage is full, the history lasts only until the page is left.
-        let _ = storage()
+        let _ = session_storage()
             .zip(serde_json::to_string(steps).ok())
             .map(|(storage, text)| storage.set_item(&self.history.key, &text));
         // The user may have navigated away meanwhile.

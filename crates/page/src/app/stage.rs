@@ -67,9 +67,13 @@ impl App {
             2.. if self.boards.open.is_some() && !self.boards.are_beside => "one-in-front".to_string(),
             clusters => format!("clusters-{clusters}"),
         };
-        // Drawn designs are wide, so two of them are stacked.
+        // Drawn designs are wide, so two of them are stacked, unless an open part makes them tall.
         let shows_lanes = run.layout.is_about_zones && self.boards.open.is_none();
-        let are_wide = !shows_lanes && run.layout.clusters.iter().all(|cluster| cluster.kind == "design");
+        let is_tall = |cluster: &ClusterLayout| {
+            run.clusters.len() == 2 && cluster.parts.iter().any(|part| part.is_open)
+        };
+        let are_wide = !shows_lanes
+            && run.layout.clusters.iter().all(|cluster| cluster.kind == "design" && !is_tall(cluster));
         let class = classes!(
             "stage",
             arrangement,

@@ -68,7 +68,7 @@ impl FaultList {
         let line = |fault: &&FaultFrame| {
             let is_to_come = rank(fault).0 == 2;
             let words = if is_to_come {
-                html! { <>{ text!("faults.to-come", begin = number::seconds(fault.begin_ns)) }</> }
+                html! { <span>{ text!("faults.to-come", begin = number::seconds(fault.begin_ns)) }</span> }
             } else {
                 touched(fault, &self.names)
             };

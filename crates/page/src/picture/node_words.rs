@@ -40,7 +40,6 @@ fn of_node(fixed: &NodeLayout, now: &NodeFrame) -> Vec<String> {
     let words_if = |is_so: bool, words: &str| is_so.then(|| words.to_string());
     let tens = |share: f32| (share.clamp(0.0, 1.0) * 10.0).round() * 10.0;
     let (load, queue) = (tens(now.load), tens(now.queue as f32 / now.queue_limit.max(1) as f32));
-    let owned: f32 = fixed.arcs.iter().map(|(_, length)| length).sum();
     let clauses = [
         words_if(!now.up && now.state.is_empty(), text!("picture.down")),
         words_if(now.paused, text!("picture.paused")),
@@ -48,7 +47,7 @@ fn of_node(fixed: &NodeLayout, now: &NodeFrame) -> Vec<String> {
         now.skew().map(|skew| text!("picture.skew", skew)),
         Some(now.state.clone()),
         now.lease.map(|(token, is_over)| text!("picture.lease", token, is_over)),
-        (fixed.role == RING_NODE).then(|| text!("picture.owns", percent = (owned * 100.0).round() as u32)),
+        (fixed.role == RING_NODE).then(|| faultline_picture::ring_share(fixed)),
         sign_of(now.condition)
             .and_then(|sign| words_if(now.up && now.condition != Condition::Stalled, sign.words)),
         words_if(now.is_cause, text!("part.cause")),

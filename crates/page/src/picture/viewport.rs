@@ -19,6 +19,8 @@ use yew::prelude::*;
 
 /// Minimum and maximum zoom, where 1 is the natural size.
 const ZOOM: Pair = (0.2, 5.0);
+/// The least zoom to which the view changes by itself.
+const LEGIBLE_ZOOM: f32 = 0.75;
 /// Zoom factor of one key press. The next constant is the pan distance of one key press, in pixels.
 const KEY_ZOOM: f32 = 1.25;
 const KEY_PAN: f32 = 60.0;
@@ -73,6 +75,12 @@ pub fn point_in(element: &Element, event: &MouseEvent) -> Pair {
     )
 }
 
+/// Returns the number of open parts, if the picture can be zoomed.
+fn open_parts(props: &Props) -> Option<usize> {
+    let cluster = props.layout.clusters.get(usize::from(props.cluster)).filter(|_| props.fits.is_some())?;
+    Some(cluster.parts.iter().filter(|part| part.is_open).count())
+}
+
 impl Component for Viewport {
     type Message = Act;
     type Properties = Props;
@@ -107,6 +115,9 @@ impl Component for Viewport {
         let props = context.props();
         if props.layout != old.layout || props.is_edited != old.is_edited {
             self.measure(props);
+        }
+        if props.layout.scenario_name == old.layout.scenario_name && open_parts(props) != open_parts(old) {
+            self.show_whole_if_legible();
         }
         if props.fits != old.fits {
             self.fit();
@@ -237,8 +248,22 @@ impl Viewport {
 
     /// Toggles between fitting the whole diagram into the viewport and showing it at its natural size.
     fn fit(&mut self) {
-        let whole = (self.size.0 / self.sheet_size.0).min(self.size.1 / self.sheet_size.1).min(1.0);
-        self.zoom = if self.zoom == whole { 1.0 } else { whole };
+        let whole = self.zoom_of_whole();
+        self.centre_at(if self.zoom == whole { 1.0 } else { whole });
+    }
+
+    /// Keeps all parts in view after one was opened or closed, unless their text would get too small.
+    fn show_whole_if_legible(&mut self) {
+        let whole = self.zoom_of_whole();
+        self.centre_at(if whole >= LEGIBLE_ZOOM { whole } else { 1.0 });
+    }
+
+    fn zoom_of_whole(&self) -> f32 {
+        (self.size.0 / self.sheet_size.0).min(self.size.1 / self.sheet_size.1).min(1.0)
+    }
+
+    fn centre_at(&mut self, zoom: f32) {
+        self.zoom = zoom;
         self.pan = ((self.size.0 - self.sheet_size.0 * self.zoom).max(0.0) / 2.0, 0.0);
     }
 
@@ -278,8 +303,9 @@ impl Viewport {
             let _ = sheet.style().set_property(name, &value);
         }
         let has_more = self.pan.1 + self.sheet_size.1 * self.zoom > self.size.1 + 1.0;
+        let is_wider = self.sheet_size.0 > self.size.0 + 1.0;
         let has_moved = self.zoom != 1.0 || self.pan != (0.0, 0.0);
-        for (name, is_set) in [("data-more", has_more), ("data-moved", has_moved)] {
+        for (name, is_set) in [("data-more", has_more), ("data-wider", is_wider), ("data-moved", has_moved)] {
             let _ =
                 self.window.cast::<Element>().map(|window| window.toggle_attribute_with_force(name, is_set));
         }
