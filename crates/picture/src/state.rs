@@ -272,8 +272,14 @@ pub(crate) fn fitted_into(words: &str, card_width: f32, room: usize) -> Vec<Stri
     let width = (card_width - 2.0 * TEXT_INSET) / REGULAR;
     let fits = |line: &str| width_of(line, TEXT_SIZE) <= width;
     let mut clauses = words.split(separator());
-    let mut lines = wrapped(clauses.next().unwrap_or_default(), width, TEXT_SIZE);
+    let first = clauses.next().unwrap_or_default();
+    let mut lines = wrapped(first, width, TEXT_SIZE);
     if lines.len() > room {
+        // A figure says more than its label: “cache: 40 % hits” becomes “40 % hits”.
+        let figure = first.split_once(": ").map(|(_, figure)| figure);
+        if let Some(figure) = figure.filter(|figure| figure.contains('%') && fits(figure)) {
+            return vec![figure.to_string()];
+        }
         let rest = lines.split_off(room - 1).join(" ");
         lines.push(shortened(&rest, width, TEXT_SIZE));
         return lines;
