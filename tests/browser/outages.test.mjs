@@ -48,6 +48,17 @@ test("a user sees an outage, prevents it, and only then sees the team's fix", ma
   await opened.close();
 });
 
+test("a design does not meet the goal by lacking the nodes that fail", async () => {
+  const scenario = await (await fetch(`${settings.url}static/scenarios/gitlab-2017.json`)).json();
+  scenario.clusters[0] = { design: { name: "As it was", parts: { people: { users: {} }, db: { ring: {} } }, wires: [["people", "db"]] } };
+  const answers = { "gitlab-2017.json": (route) => route.fulfill({ json: scenario }) };
+  const opened = await openPage(browser, { url: `${settings.url}#/outage/gitlab-2017`, screen, answers });
+  await opened.page.getByRole("button", { name: "Try to prevent it" }).click();
+  await opened.page.getByText("Your design is not judged: it lacks a node").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("a lesson links to the outages that illustrate it", async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/learn/queues` });
   await opened.page.locator(".lesson-outages").getByRole("link", { name: /^Slack's job queue/ }).click();

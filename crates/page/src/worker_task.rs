@@ -34,6 +34,20 @@ impl WorkerTask {
         Ok(())
     }
 
+    /// Starts a worker that runs a scenario (JSON) to its end. `on_done` gets the outcome as JSON, or an error.
+    pub fn report(scenario: String, on_done: Callback<Result<String, String>>) -> WorkerTask {
+        let (mut task, failed) = (WorkerTask::default(), on_done.reform(Err));
+        let heard = Callback::from(move |reply| match reply {
+            FromWorker::Reported(outcome) => on_done.emit(Ok(outcome)),
+            FromWorker::Refused(why) => on_done.emit(Err(why)),
+            _ => {}
+        });
+        if let Err(why) = task.send(ToWorker::Report { scenario, seed: None }, heard, failed.clone()) {
+            failed.emit(why);
+        }
+        task
+    }
+
     pub fn end(&mut self) {
         if let Some(worker) = self.0.take() {
             worker.stop();

@@ -7,7 +7,6 @@ use crate::view::draw;
 use crate::worker_task::WorkerTask;
 use faultline_interview::work::Work;
 use faultline_scenario::Scenario;
-use faultline_session::protocol::{FromWorker, ToWorker};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -56,20 +55,8 @@ impl Component for Running {
 
     fn create(context: &Context<Self>) -> Running {
         let Props { scenario, on_done } = context.props();
-        let done = on_done.clone();
-        let heard = Callback::from(move |reply| match reply {
-            FromWorker::Reported(outcome) => done.emit(Ok(outcome)),
-            FromWorker::Refused(why) => done.emit(Err(why)),
-            _ => {}
-        });
-        let (mut worker_task, scenario) =
-            (WorkerTask::default(), serde_json::to_string(&**scenario).expect("a scenario is JSON"));
-        if let Err(why) =
-            worker_task.send(ToWorker::Report { scenario, seed: None }, heard, on_done.reform(Err))
-        {
-            on_done.emit(Err(why));
-        }
-        Running { _worker_task: worker_task }
+        let scenario = serde_json::to_string(&**scenario).expect("a scenario is JSON");
+        Running { _worker_task: WorkerTask::report(scenario, on_done.clone()) }
     }
 
     fn view(&self, _: &Context<Self>) -> Html {

@@ -1,18 +1,17 @@
-//! Says whether each design meets an outage's goal, which is the scenario's `checks`.
+//! Says whether a design meets an outage's goal, which is the scenario's `checks`.
 //!
 //! Another worker runs the scenario to its end after each edit, so that the user need not wait for the playback.
 
 use crate::icon::icon;
 use crate::worker_task::WorkerTask;
 use faultline_scenario::document::parse_tree;
-use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::{name, text};
 use serde_json::Value;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The scenario to judge, as JSON.
+    /// The scenario to judge, as JSON. It has one design.
     pub scenario: String,
 }
 
@@ -23,38 +22,30 @@ pub fn Goal(props: &Props) -> Html {
         let outcome = outcome.setter();
         move |scenario| {
             outcome.set(None);
-            let done = Callback::from(move |result| outcome.set(Some(result)));
-            let failed = done.reform(Err);
-            let heard = Callback::from(move |reply| match reply {
-                FromWorker::Reported(json) => done.emit(Ok(json)),
-                FromWorker::Refused(why) => done.emit(Err(why)),
-                _ => {}
-            });
-            let (mut task, request) =
-                (WorkerTask::default(), ToWorker::Report { scenario: scenario.clone(), seed: None });
-            if let Err(why) = task.send(request, heard, failed.clone()) {
-                failed.emit(why);
-            }
+            let task =
+                WorkerTask::report(scenario.clone(), Callback::from(move |result| outcome.set(Some(result))));
             move || drop(task)
         }
     });
     let content = match &*outcome {
         None => html! { <p>{ text!("outage.goal.checking") }</p> },
         Some(Err(why)) => html! { <p class="refusal">{ why.clone() }</p> },
-        Some(Ok(json)) => {
-            let outcome = parse_tree(json).unwrap_or_default();
-            outcome["report"]["checks"].as_array().into_iter().flatten().map(verdict).collect()
-        }
+        Some(Ok(json)) => verdict(&parse_tree(json).unwrap_or_default()["report"]),
     };
     html! { <div class="goal" role="status">{ content }</div> }
 }
 
-fn verdict(check: &Value) -> Html {
-    let design = name(check["cluster"].as_str().unwrap_or_default());
-    let (sign, said) = match check["verdict"].as_str() {
-        Some("kept") => ("ok", text!("outage.goal.met", design)),
-        Some("broken") => ("bad", text!("outage.goal.missed", design)),
-        _ => ("warning", text!("outage.goal.undecided", design)),
+fn verdict(report: &Value) -> Html {
+    let design = name(report["clusters"][0]["name"].as_str().unwrap_or_default());
+    let all = |list: &str| report[list].as_array().into_iter().flatten();
+    let (sign, said) = if all("checks").any(|check| check["verdict"] == "broken") {
+        ("bad", text!("outage.goal.missed", design))
+    } else if all("faults").any(|fault| fault["has_target"] == false) {
+        ("warning", text!("outage.goal.no-target", design))
+    } else if all("checks").all(|check| check["verdict"] == "kept") {
+        ("ok", text!("outage.goal.met", design))
+    } else {
+        ("warning", text!("outage.goal.undecided", design))
     };
     html! { <p class={format!("is-{sign}")}>{ icon(sign) }{ said }</p> }
 }

@@ -145,11 +145,11 @@ impl Outage {
         Some(scenario.to_string())
     }
 
-    /// Returns the scenario by which the goal is judged: the user's designs and requests, under the outage's own load
+    /// Returns the scenario by which the goal is judged: a design and the user's requests, under the outage's own load
     /// and faults. The story can supply its `checks`, because they would change a released scenario's exit code.
-    fn with_goal(&self, own: &Value) -> String {
+    fn with_goal(&self, design: &Value, own: &Value) -> String {
         let mut scenario = self.scenario.clone();
-        scenario["clusters"] = own["clusters"].clone();
+        scenario["clusters"] = vec![design.clone()].into();
         if let Some(requests) = own["workload"].get("requests") {
             scenario["workload"]["requests"] = requests.clone();
         }
@@ -210,7 +210,7 @@ fn Panel(props: &OutagePanel) -> Html {
     html! {
         <section class={classes!("outage", (step == Step::Watch).then_some("watching"))} aria-label={text!("outage.title")}>
             <p aria-live="polite">{ said }</p>
-            if step != Step::Watch { <goal::Goal scenario={outage.with_goal(&scenario)} /> }
+            if step != Step::Watch { { for designs.iter().map(|design| html! { <goal::Goal scenario={outage.with_goal(design, &scenario)} /> }) } }
             { outage.story_view() }
             if let Some(next) = next {
                 <button class="primary" {onclick} disabled={props.running.has_draft()}>{ next }</button>
