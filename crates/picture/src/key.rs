@@ -48,10 +48,8 @@ impl CardState {
         let (tellings, width) = (tellings(&key.name, copy), (card.rect.width - 2.0 * TEXT_INSET) / REGULAR);
         self.value = tellings.first().cloned();
         // On a card with one line, a cache's entry would come and go, and a value would hide that a node is dead or full.
-        // The outline already marks the home of a key that has no value yet.
-        let is_secondary = copy.value.is_none() && copy.is_stored()
-            || copy.status == CopyStatus::Cached
-            || matches!(self.condition, Condition::Down | Condition::Full);
+        let is_secondary =
+            copy.status == CopyStatus::Cached || matches!(self.condition, Condition::Down | Condition::Full);
         if card.lines > usize::from(is_secondary) {
             let fitting = tellings.iter().find(|line| width_of(line, TEXT_SIZE) <= width);
             self.lines = fitted_into(&self.words, card.rect.width, card.lines - 1);
