@@ -76,6 +76,13 @@ pub(crate) enum Tactic {
     SilenceSender {
         trigger: Trigger,
     },
+    /// Stops a broadcast halfway, so that a write may reach only a minority. With `hide_peer`, the sender crashes, the one
+    /// receiver is disabled, and the sender gets another write of that key. Otherwise the sender gets a read, and is
+    /// isolated at the moment of its reply, with all that it was about to send.
+    PartialWrite {
+        trigger: Trigger,
+        hide_peer: Option<NodeFault>,
+    },
     /// Crashes one node more than ten times in a row, and sends it a request after each restart.
     CrashLoop,
     /// Duplicates matching messages, and delivers each copy before a sync that the original started can complete.
@@ -167,6 +174,7 @@ pub(crate) fn draw(lab: &Lab, job: &Job, rng: &mut Stream) -> Vec<Tactic> {
         27..31 => draw.stale_node(),
         31..37 => draw.silenced_leaders(),
         37..41 => draw.crash_loop(),
+        41..49 => draw.partial_write(),
         _ => None,
     };
     if let Some(pair) = pair {
@@ -324,6 +332,18 @@ impl Draw<'_> {
         self.allowed(FaultKind::Partition)?;
         let trigger = Trigger { kind: self.busiest_kind(), from: None, to: None, chance: 0.5 };
         (self.lab.workload == Workload::LinKv).then(|| vec![Tactic::SilenceSender { trigger }])
+    }
+
+    fn partial_write(&mut self) -> Option<Vec<Tactic>> {
+        (self.lab.workload == Workload::Register).then_some(())?;
+        self.allowed(FaultKind::Loss)?;
+        self.allowed(FaultKind::Partition)?;
+        let requests =
+            Vec::from_iter(self.kinds.iter().filter(|(_, (_, is_reply))| !is_reply).map(|(kind, _)| kind));
+        let kind = (!requests.is_empty()).then(|| self.pick(&requests).clone());
+        let crashes = self.allowed(FaultKind::Crash).is_some() && self.rng.chance(0.5);
+        let trigger = Trigger { kind, from: None, to: None, chance: 0.5 };
+        Some(vec![Tactic::PartialWrite { trigger, hide_peer: crashes.then_some(NodeFault::Isolate) }])
     }
 
     /// Only ids depend on the number of restarts, and restarts are costly for larger programs.

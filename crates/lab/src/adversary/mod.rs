@@ -77,6 +77,8 @@ pub(crate) struct Adversary<'l> {
     /// The node that was disabled before `victim`.
     former_victim: Option<u16>,
     silence: Option<Silence>,
+    /// The node that is isolated at its next reply to a client, and the read that the other nodes then get.
+    last_reply: Option<(u16, Request)>,
     cooldown_until_ns: u64,
     outage: Option<u16>,
     /// The send time of each client request, by call number.
@@ -167,6 +169,7 @@ impl<'l> Adversary<'l> {
             victim: None,
             former_victim: None,
             silence: None,
+            last_reply: None,
             cooldown_until_ns: 0,
             outage,
             request_sent_ns: BTreeMap::new(),

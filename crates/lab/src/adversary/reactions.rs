@@ -5,7 +5,7 @@ use crate::MS;
 use crate::node::NodeEvent;
 use crate::simulation::MoveQueue;
 use crate::tactics::{DurationRange, NodeFault, Tactic, pick};
-use faultline_lab_model::Action;
+use faultline_lab_model::{Action, Request};
 use faultline_lab_runtime::Role;
 use std::collections::BTreeSet;
 
@@ -48,6 +48,13 @@ impl Adversary<'_> {
             NodeEvent::Waits { is_sync: true, .. } => None,
             _ => return,
         };
+        let is_reply = sent.is_some_and(|(to, kind)| to == clients && kind == "read_ok");
+        if let Some((_, read)) = self.last_reply.take_if(|(own, _)| *own == node && is_reply) {
+            self.silence = Some(Silence { node, sent_ns: now_ns..=now_ns, except: None });
+            self.replace_victim(NodeFault::Isolate, node, (at_ns + EXCHANGE_NS / 2, 0), queue);
+            let other = self.other_node(node);
+            self.request(at_ns + EXCHANGE_NS, other, read, queue);
+        }
         for index in 0..self.tactics.len() {
             match (&self.tactics[index], sent) {
                 (&Tactic::CrashAfterSend { ref trigger, down, with_all, if_unsynced }, Some((to, kind)))
@@ -80,6 +87,14 @@ impl Adversary<'_> {
                         && trigger.fires((node, to), kind, &mut self.rng) =>
                 {
                     self.silence_sender(at_ns, node, queue);
+                }
+                (&Tactic::PartialWrite { ref trigger, hide_peer }, Some((to, kind)))
+                    if to != node
+                        && to < clients
+                        && self.silence.is_none()
+                        && trigger.fires((node, to), kind, &mut self.rng) =>
+                {
+                    self.partial_write(now_ns, (node, to), hide_peer, queue);
                 }
                 (&Tactic::CrashBeforeSync { node: own, chance, down }, None)
                     if own.is_none_or(|own| own == node) && self.rng.chance(chance) =>
@@ -157,6 +172,33 @@ impl Adversary<'_> {
         self.replace_victim(NodeFault::Isolate, node, (at_ns + EXCHANGE_NS, cooldown_ns), queue);
         // Other requests would give the next leader a newer log.
         self.next_actions.remove(&None);
+    }
+
+    /// Implements [`Tactic::PartialWrite`] for a message from `node` to `peer`, if the latest request is a write.
+    fn partial_write(
+        &mut self,
+        now_ns: u64,
+        (node, peer): (u16, u16),
+        hide_peer: Option<NodeFault>,
+        queue: &mut MoveQueue,
+    ) {
+        let Some(&Request::Write { key, .. }) = self.requests.last() else { return };
+        let (at_ns, later_ns) = (now_ns + JUST_AFTER_NS, now_ns + EXCHANGE_NS);
+        self.silence = Some(Silence { node, sent_ns: now_ns..=now_ns, except: hide_peer.map(|_| peer) });
+        // Another write of the key would repair the damage.
+        self.next_actions.remove(&None);
+        let Some(node_fault) = hide_peer else {
+            let read = Request::Read { key: Some(key) };
+            self.last_reply = Some((node, read));
+            return self.request(later_ns, node, read, queue);
+        };
+        self.inject_node_fault(NodeFault::Crash, node, (at_ns, EXCHANGE_NS / 2), queue);
+        self.replace_victim(node_fault, peer, (later_ns, 0), queue);
+        if let Some(Request::Write { value, .. }) =
+            self.lab.workload.random_change(&mut self.rng, &self.requests)
+        {
+            self.request(later_ns, node, Request::Write { key, value }, queue);
+        }
     }
 
     /// Schedules requests to arrive just before a node's timer fires, so that periodic gossip carries

@@ -63,12 +63,12 @@ fn one_sentence_names_the_impossible_reply_and_the_reason() {
             "read(key 0) with error 20",
             "an earlier write(key 0, 1) had succeeded before",
         ),
-        (&[write(1), write(2), read], "{}, {}, {value: 1}", "read(key 0) with 1", "2 had replaced 1"),
+        (&[write(1), write(2), read], "{}, {}, {value: 1}", "read(key 0) with 1", "So 2 is the newer value"),
         (
             &[write(1), write(2), read, read],
             "{slow: true}, {}, {value: 1}, {value: 2}",
             "read(key 0) with 2",
-            "1 had replaced 2",
+            "So 1 is the newer value",
         ),
         (&[write(1), cas(1, 2), read], "{}, {}, {value: 1}", "read(key 0) with 1", "1 → 2) had replaced 1"),
         (
