@@ -1,6 +1,10 @@
-//! Guards: the clauses that make a statement atomic or conditional, such as `FOR UPDATE` and `IF NOT EXISTS`. They do
-//! not change which rows it touches, so the simulator runs a statement without them, and this module judges them.
+//! Judges what keeps a request right beside other callers: transactions, locks, conditions and unique keys.
+//!
+//! A *guard* is a clause that makes a statement atomic or conditional, such as `FOR UPDATE`, `IF NOT EXISTS` or
+//! `AND balance + :amount >= 0`. It does not change which rows a statement touches, so the simulator runs the statement
+//! without it.
 
+use super::clauses::{Clauses, has_word, split};
 use super::facts::unique_keys;
 use super::matching::Match;
 use super::meaning::{Meaning, Verb, Written};
@@ -9,72 +13,59 @@ use faultline_tables::plan::Statement;
 use faultline_tables::schema::{Store, Table};
 use faultline_texts::text;
 
-const GUARDS: [&str; 4] = [" FOR UPDATE", " IF ", " ON DUPLICATE KEY ", " ON CONFLICT"];
-
-/// Splits statements without their comments into pairs of a statement and its guard, which may be empty.
-fn split(statements: &str) -> Vec<(String, String)> {
-    let lines = statements.lines().map(|line| line.split("--").next().unwrap_or_default());
-    let code = Vec::from_iter(lines.flat_map(str::split_whitespace)).join(" ");
-    let pair = |statement: &str| {
-        let upper = statement.to_ascii_uppercase();
-        let end = GUARDS.iter().filter_map(|guard| upper.find(guard)).min().unwrap_or(upper.len());
-        (statement[..end].to_string(), upper[end..].trim().to_string())
-    };
-    code.split(';').map(pair).collect()
-}
-
-pub(super) fn without_guards(statements: &str) -> String {
-    Vec::from_iter(split(statements).into_iter().map(|(statement, _)| statement)).join(";")
-}
-
-fn has_word(text: &str, word: &str) -> bool {
-    text.split(|sign: char| !sign.is_alphanumeric() && sign != '_').any(|own| own.eq_ignore_ascii_case(word))
-}
-
 impl Match<'_> {
-    /// Checks that an exclusive request can refuse its second caller: by a condition on its update, by a unique key, or
-    /// by reading the row's state under a lock. `text` has the request's statements.
+    /// Checks that a request is as exclusive, atomic and idempotent as the question demands. `text` has its statements.
     pub fn race(&self, text: &str) -> Option<Finding> {
-        if !self.request.exclusive {
-            return None;
-        }
-        let (own, mut guards) = (Meaning::of(self.data, self.plan), split(text));
-        let is_transaction =
-            guards.iter().any(|(code, _)| has_word(code, "BEGIN") || has_word(code, "START"));
-        guards.retain(|(code, _)| {
-            ["SELECT", "INSERT", "UPDATE", "DELETE"].iter().any(|verb| has_word(code, verb))
-        });
-        let guarded = Vec::from_iter(self.plan.statements.iter().zip(guards.iter().map(|(_, guard)| guard)));
-        let writes = guarded.iter().filter(|(statement, _)| statement.write.is_some());
-        let is_refused = writes.zip(&own.written).any(|((_, guard), written)| self.refuses(written, guard));
+        let (request, name) = (self.request, &self.request.name);
+        let (own, mut clauses) = (Meaning::of(self.data, self.plan), split(text));
+        let is_on_ring = self.data.schema.tables.iter().any(|table| table.store == Store::Ring);
+        let is_transaction = !is_on_ring && clauses.iter().any(Clauses::begins_transaction);
+        clauses.retain(Clauses::touches_rows);
+        let statements = Vec::from_iter(self.plan.statements.iter().zip(&clauses));
+        let of_writes = statements.iter().filter(|(statement, _)| statement.write.is_some());
+        let writes = Vec::from_iter(own.written.iter().zip(of_writes.map(|(_, clauses)| *clauses)));
         // Outside a transaction, a lock ends with its statement.
-        let mut first_reads = guarded.iter().take_while(|(statement, _)| statement.write.is_none());
+        let mut first_reads = statements.iter().take_while(|(statement, _)| statement.write.is_none());
+        let is_read = |column: &String| own.returned.contains(column) || own.given.contains_key(column);
         let is_locked = is_transaction
-            && first_reads.any(|(statement, guard)| {
-                guard.starts_with("FOR UPDATE") && self.reads_contested_row(statement)
-            })
-            && self
-                .request
-                .knows
-                .iter()
-                .any(|column| own.returned.contains(column) || own.given.contains_key(column));
-        (!is_refused && !is_locked)
-            .then(|| (Mistake::Race, text!("model.race.said", name = self.request.name)))
+            && first_reads.any(|(statement, clauses)| clauses.locks() && self.reads_contested_row(statement))
+            && request.knows.iter().any(is_read);
+        // Nor can a refusal undo the writes before it.
+        let mut decisive = writes.iter().take(if is_transaction { writes.len() } else { 1 });
+        let overwrites = |(written, clauses): &(&Written, &Clauses)| {
+            written.verb == Verb::Update
+                && !self.refuses(written, clauses)
+                && !written.columns.iter().all(|column| clauses.adds_to(column))
+        };
+        let is_keyed = |(written, clauses): &(&Written, &Clauses)| {
+            written.verb == Verb::Insert && self.refuses(written, clauses)
+        };
+        if request.exclusive
+            && !is_locked
+            && !decisive.any(|(written, clauses)| self.refuses(written, clauses))
+        {
+            Some((Mistake::Race, text!("model.race.said", name)))
+        } else if request.atomic && !is_transaction {
+            Some((Mistake::NotAtomic, text!("model.not-atomic.said", name, is_on_ring)))
+        } else if request.atomic && !is_locked && writes.iter().any(overwrites) {
+            Some((Mistake::Race, text!("model.race.lost-update", name)))
+        } else if request.idempotent && !writes.iter().any(is_keyed) {
+            Some((Mistake::KeyNotUnique, text!("model.key-not-unique.retry", name)))
+        } else {
+            None
+        }
     }
 
-    /// Returns whether a write fails for the second caller.
-    fn refuses(&self, written: &Written, guard: &str) -> bool {
+    /// Returns whether a write fails for the second of two callers who saw the same row.
+    fn refuses(&self, written: &Written, clauses: &Clauses) -> bool {
         let table = self.data.table(written.rows.table);
         match written.verb {
-            Verb::Update => self.request.knows.iter().any(|column| {
-                written.rows.selected_by.contains(column)
-                    || guard.starts_with("IF ") && has_word(guard, column)
-            }),
+            Verb::Update => self.request.knows.iter().any(|column| clauses.ends_its_condition_on(column)),
             // A plain insert on a ring overwrites the first caller's row, as an upsert does.
             Verb::Insert if table.store == Store::Ring => {
-                guard == "IF NOT EXISTS" && self.has_natural_key(table)
+                clauses.guard == "IF NOT EXISTS" && self.has_natural_key(table)
             }
-            Verb::Insert => !has_word(guard, "UPDATE") && self.has_natural_key(table),
+            Verb::Insert => !has_word(&clauses.guard, "UPDATE") && self.has_natural_key(table),
             Verb::Delete => false,
         }
     }
@@ -87,13 +78,11 @@ impl Match<'_> {
             .any(|key| natural.iter().any(|all| key.iter().all(|name| all.contains(name))))
     }
 
-    /// Returns whether a statement reads from a table that the request updates. A ring has no locks.
+    /// Returns whether a statement reads from a table that the request updates.
     fn reads_contested_row(&self, statement: &Statement) -> bool {
         let updates = || self.wanted.written.iter().filter(|wanted| wanted.verb == Verb::Update);
         statement.sources.iter().map(|table| self.data.table(*table)).any(|table| {
-            table.store != Store::Ring
-                && updates()
-                    .any(|wanted| self.facts.grain(table) == Some(&self.facts.tables()[wanted.rows.table]))
+            updates().any(|wanted| self.facts.grain(table) == Some(&self.facts.tables()[wanted.rows.table]))
         })
     }
 }

@@ -172,8 +172,12 @@ impl Match<'_> {
                 written.iter().filter(|table| data.table(**table).find(column).is_some()).peekable();
             holders.peek().is_some() && holders.all(|table| self.writes(wanted, own, *table, Some(column)))
         };
-        // The store can generate an id or a timestamp.
-        let mut given = wanted.columns.iter().filter(|column| !self.facts.task.rising.contains(column));
+        // The store can generate an id or a timestamp. A period follows from those, so only a bucket needs it.
+        let is_optional = |column: &String| {
+            let is_kept = written.iter().any(|table| data.table(*table).find(column).is_some());
+            self.facts.task.rising.contains(column) || self.facts.task.current.contains(column) && !is_kept
+        };
+        let mut given = wanted.columns.iter().filter(|column| !is_optional(column));
         if let Some(column) = given.find(|column| !is_stored(column)).filter(|_| missed.is_empty()) {
             return Some((Mistake::Incomplete, text!("model.does-not-store", name, column)));
         }

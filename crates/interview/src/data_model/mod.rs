@@ -5,13 +5,14 @@
 //!
 //! 1. `facts` recognises what each of their tables holds, and gives it the question's sizes.
 //! 2. `matching` checks that each statement has the `meaning` of its request, and that every copy is written.
-//!    `guards` checks that only one of two callers can book a row.
+//!    `guards` checks that it stays right beside other callers.
 //! 3. `costs` finds the requests that get slower as data or shards are added.
 //! 4. [`ModelReview`] runs the requests on the store that the candidate has drawn, behind a service. Caches and queues
 //!    are left out, so that they cannot hide a slow query.
 //!
 //! No model is compared with the model answer. Any that meets the stated requirements is right.
 
+mod clauses;
 mod costs;
 mod facts;
 mod guards;
@@ -83,6 +84,12 @@ pub struct ModelRequest {
     /// Whether only one of two concurrent requests for a row may succeed, as in a booking.
     #[serde(default)]
     pub exclusive: bool,
+    /// Whether its writes need a transaction, and must not overwrite those of a concurrent request.
+    #[serde(default)]
+    pub atomic: bool,
+    /// Whether a unique key has to refuse a repeated request.
+    #[serde(default)]
+    pub idempotent: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -121,8 +128,10 @@ pub enum Mistake {
     /// A table or a statement is missing or invalid, or does something else than the request asks.
     Incomplete,
     KeyNotUnique,
-    /// Two concurrent requests for one row can both succeed.
+    /// Two concurrent requests for one row can both succeed, or one overwrites the other.
     Race,
+    /// A crash can separate the writes of one request.
+    NotAtomic,
     CopyNotUpdated,
     TableScan,
     Scatter,
@@ -138,6 +147,7 @@ impl Mistake {
             Mistake::Incomplete => text!("model.incomplete"),
             Mistake::KeyNotUnique => text!("model.key-not-unique"),
             Mistake::Race => text!("model.race"),
+            Mistake::NotAtomic => text!("model.not-atomic"),
             Mistake::CopyNotUpdated => text!("model.copy-not-updated"),
             Mistake::TableScan => text!("model.table-scan"),
             Mistake::Scatter => text!("model.scatter"),

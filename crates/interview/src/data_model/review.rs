@@ -1,7 +1,7 @@
 //! Plans a candidate's model on the store that they have drawn, runs it, and rates it.
 
+use super::clauses::without_guards;
 use super::facts::Facts;
-use super::guards::without_guards;
 use super::matching::Match;
 use super::{Finding, Mistake, ModelAnswer, ModelTask, costs, count};
 use crate::grade::{Grade, Point};

@@ -212,6 +212,12 @@ fn only_a_guard_that_refuses_the_second_buyer_ends_the_race() {
         (plain, format!("{lock}; {update}; {insert}"), true),
         (plain, format!("BEGIN; {update}; {lock}; {insert}; COMMIT"), true),
         (plain, format!("BEGIN; {}; {update}; {insert}; COMMIT", lock.replace("state", "seat")), true),
+        (plain, format!("{update} AND state < 1; {insert}"), false),
+        (plain, format!("{update} AND state >= 0; {insert}"), true),
+        (plain, format!("{update} AND state = 1; {insert}"), true),
+        (plain, format!("{update} AND version = :version; {insert}"), true),
+        (plain, format!("{insert}; {update} AND state = 0"), true),
+        (plain, format!("BEGIN; {insert}; {update} AND state = 0; COMMIT"), false),
         (on_ring, format!("{update} IF state = 0; {insert}"), false),
         (on_ring, format!("{update} IF EXISTS; {insert}"), true),
         (on_ring, format!("{update}; {insert} IF NOT EXISTS"), true),
@@ -233,6 +239,44 @@ fn only_a_guard_that_refuses_the_second_buyer_ends_the_race() {
         let kinds = Vec::from_iter(found.iter().map(|(mistake, _)| *mistake));
         assert_eq!(kinds, Vec::from_iter(is_race.then_some(Mistake::Race)), "{book}: {found:?}");
     }
+}
+
+#[test]
+fn a_wallet_needs_a_transaction_a_relative_update_and_a_unique_transfer() {
+    let question = include_str!("../../../../static/interviews/wallet.json");
+    let task = QuestionFile::parse(question).unwrap().data_model.unwrap();
+    let sound = task.samples[0].answer(&task);
+    let lock = "BEGIN; SELECT balance FROM accounts WHERE account_id = :account FOR UPDATE;";
+    let absolute = ("balance + :amount", ":balance");
+    for (edits, expected) in [
+        (vec![("= :account;", "= :account AND balance+:amount >= 0;")], None),
+        (vec![absolute, ("BEGIN;", lock)], None),
+        (vec![absolute], Some(Mistake::Race)),
+        (vec![("BEGIN;", ""), ("; COMMIT", "")], Some(Mistake::NotAtomic)),
+        (vec![("UNIQUE (", "KEY (")], Some(Mistake::KeyNotUnique)),
+    ] {
+        let edited = edits.iter().fold(sound.as_sql(), |text, (old, new)| text.replace(old, new));
+        assert_ne!(edited, sound.as_sql());
+        let review = ModelReview::of(
+            &task,
+            &ModelAnswer::from_sql(&edited),
+            &json!({"parts": {"store": {"database": {}}}}),
+        );
+        let found = Results::default().settle(|results| review.mistakes(&task, results));
+        assert_eq!(
+            Vec::from_iter(found.iter().map(|(mistake, _)| *mistake)),
+            Vec::from_iter(expected),
+            "{edits:?}: {found:?}"
+        );
+    }
+}
+
+#[test]
+fn a_period_has_to_be_stored_only_in_a_table_that_has_it() {
+    let without_day = tables(BY_LIST).replace("day DATE, ", "");
+    let join = "INSERT INTO members (member_id, list_id, address) VALUES (?, ?, ?)";
+    assert_eq!(mistakes(&sharded(), &without_day, &[("join", join)]), []);
+    assert_only(&mistakes(&sharded(), &tables(BY_LIST), &[("join", join)]), Mistake::Incomplete, "store day");
 }
 
 #[test]

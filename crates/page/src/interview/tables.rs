@@ -71,6 +71,7 @@ impl Room {
             text!("model.syntax.ring"),
             text!("model.syntax.copies"),
             text!("model.syntax.statements"),
+            text!("model.syntax.guards"),
         ];
         html! {
             <>
