@@ -15,6 +15,7 @@ use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::promise::Promise;
+use faultline_workload::operation::Cause as FailureCause;
 
 /// Which parts a fix applies to, relative to the cause's root node.
 #[derive(Clone, Copy)]
@@ -176,6 +177,8 @@ fn lists(run: &ClusterRun, cause: &Cause) -> Vec<Candidates> {
     use Mechanism as M;
     let away = || against_node_loss(run, cause.root.node);
     let list: Candidates = match cause.mechanism {
+        // Waiting less does not help callers who are refused at once.
+        M::NoNodeLeft if strikes_whole_part(run, cause) && !has_timeouts(run) => &AGAINST_PART_LOSS[..2],
         M::NoNodeLeft if strikes_whole_part(run, cause) => AGAINST_PART_LOSS,
         M::NoNodeLeft => return vec![&[(Own, &[ThreeCopies, MoreCopies])], away()],
         M::SinglePointOfFailure | M::SlowDetection | M::NoHealthCheck | M::Failover | M::NoFailover => away(),
@@ -268,6 +271,11 @@ const AGAINST_PART_LOSS: Candidates = &[
     (Waiters, &[RegionFailover, ServeStale]),
     (Callers, &[ShortTimeout, CircuitBreaker]),
 ];
+
+fn has_timeouts(run: &ClusterRun) -> bool {
+    let mut counts = FailureCause::ALL.iter().zip(run.recorder().causes_so_far());
+    counts.any(|(cause, count)| *cause == FailureCause::TimedOut && *count > 0)
+}
 
 /// Whether a cause's fault targets the entire part, so that adding nodes to the part would not help.
 pub fn strikes_whole_part(run: &ClusterRun, cause: &Cause) -> bool {

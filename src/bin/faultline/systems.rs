@@ -110,7 +110,7 @@ pub fn with_defaults(
                 ));
             } else if !old.is_null() && !fits(new, old) {
                 replaced.insert(if old.is_object() || new.is_object() {
-                    path.clone()
+                    format!("{path} (all its settings)")
                 } else {
                     format!("{path} ({old} → {new})")
                 });

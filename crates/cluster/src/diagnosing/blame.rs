@@ -197,6 +197,20 @@ impl Observations {
         known.explanations.iter_mut().zip(&new.explanations).for_each(|(own, new)| own.absorb(view, new));
     }
 
+    /// Raises the age of the stalest sampled read to that of a staler one which was not sampled. Reads of a similar age
+    /// most likely have the same cause.
+    pub fn raise_staleness(&mut self, age_ms: f64) {
+        let all = self.closed().chain(&self.open).enumerate();
+        let stale = all.filter(|(_, seen)| matches!(seen.measure, Measure::StaleReads(_)));
+        let age = |seen: &Observation| seen.without_fault().cause.peak;
+        let Some((index, _)) = stale.max_by(|(_, one), (_, other)| age(one).total_cmp(&age(other))) else {
+            return;
+        };
+        let closed = self.closed.len();
+        let stalest = self.closed.get_mut(index).map_or_else(|| &mut self.open[index - closed], Rc::make_mut);
+        stalest.explanations.iter_mut().for_each(|tally| tally.cause.peak = age_ms);
+    }
+
     pub fn close_bucket(&mut self) {
         self.open.drain(..).for_each(|seen| self.closed.push(Rc::new(seen)));
     }

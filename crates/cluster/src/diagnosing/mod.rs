@@ -202,17 +202,13 @@ impl Diagnostics {
         let open = Vec::from_iter(view.clients().flat_map(|client| view.node(client).open_operations()));
         if counts.failures() + counts.stale_reads > 0 || !slow.is_empty() {
             let storms = retries::storms(view, &open, &failed);
-            let mut found = self.trace(simulation, &counts, [&failed, &stale], &slow, &storms);
+            let found = self.trace(simulation, &counts, [&failed, &stale], &slow, &storms);
+            found.into_iter().for_each(|seen| self.requests.add(view, seen));
             // Reports quote the maximum staleness, but the stalest read may not have been sampled.
             let oldest = simulation.recorder().stale_age_max;
             if replace(&mut self.oldest, oldest) < oldest {
-                let of_reads = found.iter_mut().filter(|seen| matches!(seen.measure, Measure::StaleReads(_)));
-                let age = |seen: &Observation| seen.without_fault().cause.peak;
-                let read = of_reads.max_by(|one, other| age(one).total_cmp(&age(other)));
-                let causes = read.into_iter().flat_map(|seen| &mut seen.explanations);
-                causes.for_each(|tally| tally.cause.peak = oldest.as_ms_f64());
+                self.requests.raise_staleness(oldest.as_ms_f64());
             }
-            found.into_iter().for_each(|seen| self.requests.add(view, seen));
         }
         let mut filter = HopFilter::of_open(&open);
         simulation.retain_hops(|hop| filter.selects(hop));

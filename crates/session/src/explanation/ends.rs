@@ -75,8 +75,13 @@ pub(super) fn describe(names: &Names, causes: &[&Cause], is_over: bool) -> Strin
                 recovered(names, recovery) + &text!("explanation.end.recovery", at)
             }
             (_, End::Recovered(recovery)) => recovered(names, recovery),
-            // An administrative operation is permanent, so the text must not speak of a recovery.
-            (Effect::StaleReads, End::FaultEnded { .. }) if is_operation => {
+            // An administrative operation is permanent, and so is a loss, so the text must not speak of a recovery.
+            (Effect::StaleReads, End::FaultEnded { .. })
+                if is_operation
+                    || own
+                        .iter()
+                        .any(|cause| cause.last == last && cause.mechanism == Mechanism::ReadAfterLoss) =>
+            {
                 text!("explanation.end.last-old", at)
             }
             (_, End::FaultEnded { at: ended, futile }) => {
