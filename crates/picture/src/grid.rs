@@ -32,7 +32,8 @@ type Column = Vec<usize>;
 
 struct Grid<'g> {
     groups: &'g [Group],
-    lanes: usize,
+    /// The relative height of each lane.
+    weights: &'g [f32],
     size: Pair,
     /// Number of status lines in each card.
     lines: usize,
@@ -41,6 +42,11 @@ struct Grid<'g> {
 /// Arranges cards in a grid of columns and lanes (one horizontal band per zone or region). `None` if the
 /// cards do not fit. A single lane gets no border.
 pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards> {
+    place_in(groups, &vec![1.0; lanes], size)
+}
+
+/// Like [`place`], in lanes of these relative heights.
+pub(crate) fn place_in(groups: &[Group], weights: &[f32], size: Pair) -> Option<Cards> {
     let mut tiers: Vec<Column> = Vec::new();
     for (index, group) in groups.iter().enumerate() {
         match tiers.last_mut().filter(|tier| groups[tier[0]].tier == group.tier) {
@@ -48,7 +54,7 @@ pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards>
             None => tiers.push(vec![index]),
         }
     }
-    if tiers.len() > TIERS_MAX || groups.len() > if lanes == 1 { CARDS_MAX.0 } else { CARDS_MAX.1 } {
+    if tiers.len() > TIERS_MAX || groups.len() > if weights.len() == 1 { CARDS_MAX.0 } else { CARDS_MAX.1 } {
         return None;
     }
     // Bit n says that tier n + 1 joins the column of the tier before it. Users share theirs last.
@@ -56,7 +62,7 @@ pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards>
     joins.sort_by_key(|joins| (joins.count_ones(), joins & 1));
     joins.into_iter().find_map(|joins| {
         [2, 1].into_iter().find_map(|lines| {
-            let grid = Grid { groups, lanes, size, lines };
+            let grid = Grid { groups, weights, size, lines };
             grid.cards(&grid.columns(&tiers, joins)?)
         })
     })
@@ -65,15 +71,15 @@ pub(crate) fn place(groups: &[Group], lanes: usize, size: Pair) -> Option<Cards>
 /// Arranges all cards in one column, and makes the picture as high as necessary.
 pub(crate) fn stack(groups: &[Group], (width, height): Pair) -> Cards {
     let height = height.max(groups.len() as f32 * (CARD_HEIGHT + GAP.0) + 4.0 * PADDING);
-    let grid = Grid { groups, lanes: 1, size: (width, height), lines: 1 };
+    let grid = Grid { groups, weights: &[1.0], size: (width, height), lines: 1 };
     let column = Vec::from_iter(0..groups.len());
     grid.placed(&[column], &[(width - MARGINS.0 - MARGINS.1).clamp(0.0, CARD_WIDTH_MAX)])
 }
 
-/// Returns one of `lanes` equally high lanes of a picture.
-pub(crate) fn lane_rect(size: Pair, lanes: usize, lane: usize) -> Rect {
-    let height = (size.1 - 2.0 * PADDING + LANE_GAP) / lanes as f32 - LANE_GAP;
-    let y = PADDING + lane as f32 * (height + LANE_GAP);
+/// Returns one of a picture's lanes, which have these relative heights.
+pub(crate) fn lane_rect(size: Pair, weights: &[f32], lane: usize) -> Rect {
+    let unit = (size.1 - 2.0 * PADDING + LANE_GAP) / weights.iter().sum::<f32>();
+    let (y, height) = (PADDING + unit * weights[..lane].iter().sum::<f32>(), unit * weights[lane] - LANE_GAP);
     Rect { x: PADDING, y, width: size.0 - 2.0 * PADDING, height }
 }
 
@@ -83,27 +89,27 @@ impl Grid<'_> {
     }
 
     fn lane(&self, lane: usize) -> Rect {
-        lane_rect(self.size, self.lanes, lane)
+        lane_rect(self.size, self.weights, lane)
     }
 
     /// Returns the top and the height of the space for cards in a zone's band. The first column leaves space
     /// for the zone's name.
     fn room(&self, lane: usize, column: usize) -> Pair {
-        let (lane, has_label) = (self.lane(lane), self.lanes > 1 && column == 0);
+        let (lane, has_label) = (self.lane(lane), self.weights.len() > 1 && column == 0);
         let top = if has_label { LABEL_HEIGHT } else { PADDING };
         (lane.y + top, lane.height - top - PADDING)
     }
 
-    fn rows(&self, column: usize) -> usize {
-        ((self.room(0, column).1 + GAP.0) / (self.card_height() + GAP.0)) as usize
+    /// Returns how many columns like this one the groups need. `None` if a lane has no room for a card.
+    fn columns_needed(&self, groups: &[usize], column: usize) -> Option<usize> {
+        (0..self.weights.len()).try_fold(0, |most, lane| {
+            let rows = ((self.room(lane, column).1 + GAP.0) / (self.card_height() + GAP.0)) as usize;
+            (rows > 0).then(|| self.in_lane(groups, lane).len().div_ceil(rows).max(most))
+        })
     }
 
     fn in_lane(&self, groups: &[usize], lane: usize) -> Column {
         groups.iter().copied().filter(|group| self.groups[*group].lane == lane).collect()
-    }
-
-    fn fullest_lane(&self, groups: &[usize]) -> usize {
-        (0..self.lanes).map(|lane| self.in_lane(groups, lane).len()).max().unwrap_or(0)
     }
 
     /// Assigns the tiers (stages of the request path) to columns, merging those that the bit mask `joins`
@@ -114,15 +120,14 @@ impl Grid<'_> {
             if number > 0 && joins >> (number - 1) & 1 == 1 {
                 let last = columns.len() - 1;
                 columns[last].extend(tier);
-                if self.fullest_lane(&columns[last]) > self.rows(last) {
+                if self.columns_needed(&columns[last], last)? > 1 {
                     return None;
                 }
                 continue;
             }
-            let (first, rows) = (columns.len(), Some(self.rows(columns.len())).filter(|rows| *rows > 0)?);
-            let count = self.fullest_lane(tier).div_ceil(rows);
+            let (first, count) = (columns.len(), self.columns_needed(tier, columns.len())?);
             columns.resize(first + count, Vec::new());
-            for lane in 0..self.lanes {
+            for lane in 0..self.weights.len() {
                 let own = self.in_lane(tier, lane);
                 let chunks = own.chunks(own.len().div_ceil(count).max(1));
                 columns[first..].iter_mut().zip(chunks).for_each(|(column, chunk)| column.extend(chunk));
@@ -153,7 +158,7 @@ impl Grid<'_> {
         let left = MARGINS.0 + (spare - gutter * gutters).max(0.0) / 2.0;
         let (mut cards, mut x, height) = (Vec::new(), left, self.card_height());
         for (column, (groups, width)) in columns.iter().zip(widths.iter().copied()).enumerate() {
-            for lane in 0..self.lanes {
+            for lane in 0..self.weights.len() {
                 let (own, (top, room)) = (self.in_lane(groups, lane), self.room(lane, column));
                 let count = own.len() as f32;
                 let gap = ((room - count * height) / (count + 1.0)).clamp(GAP.0, GAP.1);
@@ -176,7 +181,7 @@ impl Grid<'_> {
             };
             Lane { name: String::new(), rect, label }
         };
-        let lanes = (0..self.lanes).filter(|_| self.lanes > 1).map(lane).collect();
+        let lanes = (0..self.weights.len()).filter(|_| self.weights.len() > 1).map(lane).collect();
         Cards { cards, lanes, size: self.size, ..Cards::default() }
     }
 }

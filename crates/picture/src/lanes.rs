@@ -37,8 +37,13 @@ pub(crate) fn picture(layout: &Layout, own: &ClusterLayout, size: Pair, focus: &
         .and_then(|size| lanes.place(own, size, focus))
         .or_else(|| around_store(&Store::of(own, focus)?, size))
         .unwrap_or_else(|| without_store(own, size));
-    for (lane, name) in picture.lanes.iter_mut().zip(names) {
-        lane.name = lettering::shortened(&name, lane.label.width - BADGE_RADIUS, TEXT_SIZE);
+    let room = picture.lanes.first().map_or(0.0, |lane| lane.label.width - BADGE_RADIUS);
+    // Two zones may differ only at the end of their names, so the word “Zone” gives way first.
+    let are_bare =
+        layout.regions.len() < 2 && names.iter().any(|name| lettering::width_of(name, TEXT_SIZE) > room);
+    for ((lane, name), zones) in picture.lanes.iter_mut().zip(&names).zip(&zones) {
+        let name = if are_bare { &layout.zones[usize::from(zones[0])] } else { name };
+        lane.name = lettering::shortened(name, room, TEXT_SIZE);
         lane.label.width = lettering::width_of(&lane.name, TEXT_SIZE);
     }
     picture.wires = wires::wires(&picture, own);
@@ -60,7 +65,10 @@ impl Lanes<'_> {
             if self.are_needed { (&Fold::ALL[..], &DETAILS[..]) } else { (&Fold::ALL[..1], &DETAILS[..1]) };
         let store = Store::of(cluster, focus);
         let around = store.as_ref().and_then(|store| {
-            details.iter().find_map(|detail| store.place(self.zones, folds, *detail, size, self.note))
+            let stores = [*store].into_iter().chain(store.with_uneven_lanes().filter(|_| self.are_needed));
+            details.iter().find_map(|detail| {
+                stores.clone().find_map(|store| store.place(self.zones, folds, *detail, size, self.note))
+            })
         });
         match store {
             Some(store) if around.is_some() || store.is_plain() => {

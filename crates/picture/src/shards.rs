@@ -176,6 +176,16 @@ fn height(group: &Group, lines: usize) -> f32 {
     CARD_HEIGHT + if group.icon == Kind::Database { LINE_HEIGHT * (lines - 1) as f32 } else { 0.0 }
 }
 
+/// Returns the height that each lane needs for the cards of a shard, with the gap to the next lane. Each has room for two.
+pub(crate) fn lane_heights(store: &Store, zones: &[Vec<u8>]) -> Vec<f32> {
+    let shards = shards(store, &|node| zones.iter().position(|own| own.contains(&node.zone)).unwrap_or(0));
+    let height = |lane: usize| {
+        let cards = shards.iter().map(|shard| shard.groups.iter().filter(|group| group.lane == lane).count());
+        cards.fold(2, usize::max) as f32 * (CARD_HEIGHT + GAP.0) + 14.0 + if lane == 0 { 14.0 } else { 0.0 }
+    };
+    (0..zones.len()).map(height).collect()
+}
+
 /// Adds the columns and their cards to a picture. `None` if they do not fit.
 pub(crate) fn place(store: &Store, room: &Room, picture: &mut Cards) -> Option<()> {
     let shards = shards(store, &|node| room.lane_of(node));

@@ -26,6 +26,7 @@ pub(crate) enum Detail {
 }
 
 /// A database or a ring, with the nodes in front of it.
+#[derive(Clone, Copy)]
 pub(crate) struct Store<'c> {
     pub cluster: &'c ClusterLayout,
     pub part: usize,
@@ -33,6 +34,8 @@ pub(crate) struct Store<'c> {
     pub focus: &'c [u16],
     /// Whether the picture has only this part's nodes.
     is_inside: bool,
+    /// Whether a lane with more of a shard's nodes is taller than the others.
+    has_uneven_lanes: bool,
 }
 
 /// The room for the store itself.
@@ -74,7 +77,7 @@ impl<'c> Store<'c> {
 
     /// Returns the store that an open part shows. `None` unless it is a database or a ring.
     pub fn inside(cluster: &'c ClusterLayout, part: usize, focus: &'c [u16]) -> Option<Store<'c>> {
-        let store = Store { cluster, part, focus, is_inside: true };
+        let store = Store { cluster, part, focus, is_inside: true, has_uneven_lanes: false };
         store.members().next().map(|_| store)
     }
 
@@ -83,6 +86,11 @@ impl<'c> Store<'c> {
         let cluster = self.cluster;
         let nodes = cluster.parts[self.part].nodes.iter().map(|id| (*id, &cluster.nodes[usize::from(*id)]));
         nodes.filter(|(_, node)| [MYSQL, SHARD_PROXY, RING_NODE].contains(&node.role.as_str()))
+    }
+
+    /// Returns this store with lanes as tall as their cards need, unless it is a ring.
+    pub fn with_uneven_lanes(self) -> Option<Store<'c>> {
+        (!self.is_ring()).then_some(Store { has_uneven_lanes: true, ..self })
     }
 
     fn is_ring(&self) -> bool {
@@ -160,23 +168,26 @@ impl<'c> Store<'c> {
         width: f32,
     ) -> Option<Cards> {
         let lanes = zones.len().max(1);
+        let weights =
+            if self.has_uneven_lanes { shards::lane_heights(self, zones) } else { vec![1.0; lanes] };
         let tiers = front.chunk_by(|one, other| one.tier == other.tier);
         let natural: f32 = tiers
             .map(|tier| tier.iter().map(|group| group.width_min).fold(0.0, f32::max) + FRONT_GUTTER)
             .sum();
-        let in_grid = |left: f32| Some((left, grid::place(front, lanes, (left, size.1))?));
+        let in_grid = |left: f32| Some((left, grid::place_in(front, &weights, (left, size.1))?));
         let (left, mut picture) = match size.0 - width {
             _ if front.is_empty() => (0.0, Cards::default()),
             // A front with many cards in a tier needs more than one column for it.
             most => in_grid(natural.min(most)).or_else(|| in_grid(most))?,
         };
         let area = Rect { x: left, y: 0.0, width: size.0 - left - MARGIN, height: size.1 };
-        let band = |lane: usize| Rect { x: area.x, width: area.width, ..grid::lane_rect(size, lanes, lane) };
+        let band =
+            |lane: usize| Rect { x: area.x, width: area.width, ..grid::lane_rect(size, &weights, lane) };
         picture
             .lanes
             .iter_mut()
             .enumerate()
-            .for_each(|(index, lane)| lane.rect = grid::lane_rect(size, lanes, index));
+            .for_each(|(index, lane)| lane.rect = grid::lane_rect(size, &weights, index));
         self.add_to(picture, area, zones, (0..lanes).map(band).collect(), detail)
     }
 

@@ -103,6 +103,7 @@ impl App {
             self.resume_following(&layout);
             self.resume_history();
         }
+        self.is_crowded = super::stage::is_crowded(&layout);
         self.choose_board(&layout, is_new);
         self.inspected = None;
         let has_script = layout.has_script;

@@ -352,6 +352,8 @@ pub struct App {
     shown: u8,
     /// The design that was chosen before. Where only two of four pictures fit, it is the second.
     shown_before: u8,
+    /// Whether a low window shows only two of three pictures.
+    is_crowded: bool,
     /// The text in the field of the followed key.
     typed_key: String,
     /// Number of times the zoom-to-fit button was pressed.
@@ -448,6 +450,7 @@ impl Component for App {
             before_change: Default::default(),
             shown: 0,
             shown_before: 1,
+            is_crowded: false,
             typed_key: String::new(),
             fits: 0,
             _focus: FocusKeeper::begin(),

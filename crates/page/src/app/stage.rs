@@ -14,11 +14,22 @@ use crate::playground::{
 use crate::route::Route;
 use crate::run::Run;
 use crate::view::{draw, draw_keyed};
-use faultline_picture::shows_nodes;
-use faultline_session::frame::ClusterLayout;
+use faultline_picture::{Cards, shows_nodes};
+use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
+
+/// The size of one of three pictures in a window of 1280×720, in pixels.
+const THIRD: (f32, f32) = (329.0, 456.0);
+
+/// Returns whether a run has three designs whose nodes do not fit side by side on a laptop.
+pub(super) fn is_crowded(layout: &Layout) -> bool {
+    let overflows = |cluster: &ClusterLayout| {
+        shows_nodes(layout, cluster) && Cards::of(layout, cluster, false, THIRD).size.1 > THIRD.1
+    };
+    layout.clusters.len() == 3 && layout.clusters.iter().any(overflows)
+}
 
 impl App {
     pub(super) fn playground(&self, run: &Run) -> Html {
@@ -78,6 +89,7 @@ impl App {
             "stage",
             arrangement,
             are_wide.then_some("of-drawings"),
+            self.is_crowded.then_some("crowded"),
             self.shows_palette.then_some("with-palette"),
             self.is_drawing.then_some("cutting"),
         );
