@@ -129,6 +129,10 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, CommandError> {
         let piped = outputs.into_iter().flatten().find(|path| output::is_standard(path));
         output::print_beside(piped, &(by_file(&book, options.answers) + &by_student(&book)))?;
     }
+    let unscored: usize = book.students.iter().map(|student| book.marks_of(student).open).sum();
+    if unscored > 0 && options.totals_csv.is_some() {
+        eprintln!("{} Give the points on the page.", faultline_texts::text!("teach.unscored", unscored));
+    }
     if let Some(path) = &options.csv {
         output::write(path, tables::files(&book, options.csv_style))?;
     }

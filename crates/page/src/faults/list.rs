@@ -86,7 +86,7 @@ impl FaultList {
             html! {
                 <li key={fault.number} class={classes!(fault.active.then_some("active"), is_to_come.then_some("to-come"))}>
                     { icon(icon_of(&fault.name)) }
-                    <div><b>{ fault.label.clone() }</b>{ words }</div>
+                    <div><b>{ without_orphan(&fault.label) }</b>{ words }</div>
                     { lift }{ ledger }
                 </li>
             }
@@ -100,6 +100,11 @@ impl FaultList {
             </section>
         }
     }
+}
+
+/// Keeps a label's last word, often a number, on one line with the word before it.
+fn without_orphan(label: &str) -> String {
+    label.rsplit_once(' ').map_or_else(|| label.to_string(), |(most, last)| format!("{most}\u{a0}{last}"))
 }
 
 fn icon_of(name: &str) -> &'static str {

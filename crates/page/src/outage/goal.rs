@@ -38,8 +38,11 @@ pub fn Goal(props: &Props) -> Html {
 fn verdict(report: &Value) -> Html {
     let design = name(report["clusters"][0]["name"].as_str().unwrap_or_default());
     let all = |list: &str| report[list].as_array().into_iter().flatten();
-    let (sign, said) = if all("checks").any(|check| check["verdict"] == "broken") {
-        ("bad", text!("outage.goal.missed", design))
+    let (sign, said) = if let Some(check) = all("checks").find(|check| check["verdict"] == "broken") {
+        let answered = check["found"].as_f64().filter(|_| check["check"] == "answered");
+        let with_figure =
+            answered.map(|share| text!("outage.goal.missed-by", design, found = share.floor() as u32));
+        ("bad", with_figure.unwrap_or_else(|| text!("outage.goal.missed", design)))
     } else if all("faults").any(|fault| fault["has_target"] == false) {
         ("warning", text!("outage.goal.no-target", design))
     } else if all("checks").all(|check| check["verdict"] == "kept") {
