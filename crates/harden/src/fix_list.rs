@@ -124,8 +124,8 @@ impl<O: Clone> FixList<O> {
         obstacles
     }
 
-    /// Adds a change to the list, or increments its repeat count. Returns false if that is not allowed, or
-    /// changes nothing.
+    /// Adds a change to the list, increments its repeat count, or weakens a listed change that it would undo. Returns
+    /// false if that is not allowed, or changes nothing.
     fn add(&mut self, bench: &impl Bench, change: &Change, obstacle: &O) -> bool {
         let before = self.changes();
         // The list must never hold both a fix and its inverse, so downgrade `RetryWrites` instead.

@@ -174,7 +174,8 @@ impl Adversary<'_> {
         self.next_actions.remove(&None);
     }
 
-    /// Implements [`Tactic::PartialWrite`] for a message from `node` to `peer`, if the latest request is a write.
+    /// Loses the messages that `node` is sending, if the latest request is a write ([`Tactic::PartialWrite`]). With
+    /// `hide_peer`, the one to `peer` gets through.
     fn partial_write(
         &mut self,
         now_ns: u64,

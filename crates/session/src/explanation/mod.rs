@@ -280,8 +280,8 @@ pub fn sentence(names: &Names, cause: &Cause) -> String {
     }
 }
 
-/// Whether slow requests narrowly escaped the failures of another cause: both have the same fault, or the slow
-/// ones waited for an unavailable node or link, and were for the same kind of data.
+/// Whether slow requests narrowly escaped the failures of another cause. That is so if both have the same fault.
+/// It is also so if the slow ones were for the same kind of data, and waited for an unavailable node or link.
 fn borders_on(slowness: &Cause, other: &Cause) -> bool {
     let trouble = &slowness.root.trouble;
     let is_outage = !trouble.is_of_load() && !matches!(trouble, Trouble::Slow | Trouble::BadLink { .. });
