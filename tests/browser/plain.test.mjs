@@ -68,11 +68,13 @@ for (const [device, screen] of Object.entries(screens)) {
     const heading = page.locator("main > h2:visible").last();
     await heading.evaluate((element) => scrollTo(0, scrollY + element.getBoundingClientRect().top - 10));
     const title = await heading.textContent();
-    const top = async () => (await page.getByRole("heading", { name: title, exact: true }).boundingBox()).y;
+    // As it is painted. Between two frames, a figure may have grown before the page has scrolled to make up for that.
+    const painted = (element) => new Promise((resolve) => new ResizeObserver(() => resolve(element.getBoundingClientRect().top)).observe(element));
+    const top = () => page.getByRole("heading", { name: title, exact: true }).evaluate(painted);
     const was = await top();
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await load();
-        assert.ok(Math.abs((await top()) - was) < 2, `from ${was} to ${await top()}`);
+    assert.ok(Math.abs((await top()) - was) < 2, `from ${was} to ${await top()}`);
     // The figure above the heading grows when it has loaded, which can be later.
     await page.locator(".live").nth(1).evaluate((figure) => {
       figure.prepend(Object.assign(document.createElement("div"), { style: "height: 700px" }));
