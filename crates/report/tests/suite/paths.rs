@@ -141,6 +141,19 @@ fn a_thousand_generated_designs_send_their_messages_along_their_paths() {
     assert_none((0..1_000).flat_map(disagreements).collect());
 }
 
+/// Removes all other requests, and the stores' statements for them.
+fn with_only_request(scenario: &Scenario, name: &str) -> Scenario {
+    let mut tree = serde_json::to_value(scenario).unwrap();
+    tree["workload"]["requests"].as_object_mut().unwrap().retain(|own, _| own == name);
+    let parts = tree.pointer_mut("/clusters/0/design/parts").and_then(Value::as_object_mut);
+    let sections =
+        parts.into_iter().flatten().flat_map(|(_, part)| part.as_object_mut().unwrap().values_mut());
+    for statements in sections.filter_map(|section| section.get_mut("statements")?.as_object_mut()) {
+        statements.retain(|own, _| own == name);
+    }
+    faultline_scenario::parse::from_tree(&tree, None).unwrap()
+}
+
 #[test]
 #[ignore = "cargo xtask test --long content"]
 fn all_content_each_request_of_a_bundled_design_takes_its_path() {
@@ -156,12 +169,9 @@ fn all_content_each_request_of_a_bundled_design_takes_its_path() {
             };
             (scenario.workload.rate_per_s, scenario.workload.probes) = (200.0, None);
             found.extend(disagreement(scenario.clone()).map(|how| format!("{}: {how}", preset.name)));
-            for (name, request) in whole.workload.requests.iter().filter(|_| whole.workload.groups.is_empty())
-            {
-                scenario.workload.requests = [(name.clone(), request.clone())].into();
-                found.extend(
-                    disagreement(scenario.clone()).map(|how| format!("{}, {name}: {how}", preset.name)),
-                );
+            for name in whole.workload.requests.keys().filter(|_| whole.workload.groups.is_empty()) {
+                let alone = with_only_request(&scenario, name);
+                found.extend(disagreement(alone).map(|how| format!("{}, {name}: {how}", preset.name)));
             }
         }
     }
