@@ -99,7 +99,17 @@ impl Walk<'_> {
                 }
                 Cause::Other => {
                     next = bound;
-                    add(Activity::Unattributed, since(next), step.at);
+                    // A process that is killed resets the connections of the requests that it has not answered.
+                    let was_killed = log.outages.iter().any(|outage| {
+                        outage.node == step.node
+                            && outage.activity == Activity::Down
+                            && outage.from == step.at
+                    });
+                    add(
+                        if was_killed { Activity::NoAnswer } else { Activity::Unattributed },
+                        since(next),
+                        step.at,
+                    );
                 }
             }
         }

@@ -23,7 +23,7 @@ pub enum Activity {
     Timer,
     Paused,
     Down,
-    /// The node received the request, but had not replied when its caller timed out.
+    /// The node received the request, but had not replied when its caller timed out or its process was killed.
     NoAnswer,
     Unattributed,
 }
