@@ -1,7 +1,7 @@
 //! What a design's keys and indexes add to a cause: a scan or a skewed key behind an overload, and the scatter
 //! queries that one shard takes down.
 
-use super::names::{Names, bold};
+use super::names::Names;
 use faultline_cluster::causes::{Cause, Effect, Mechanism};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
@@ -51,7 +51,7 @@ pub(super) fn refine(
     );
     let is_local = spares_some_shard(run, part, cause);
     if let Some((request, table)) = costly_scan(run, catalog, &used).filter(|_| is_overload) {
-        let (request, rows) = (bold(request), whole(table.rows));
+        let (request, rows) = (quoted(request), whole(table.rows));
         return (
             "table_scan",
             text!("explanation.why.table-scan", who = who(), request, rows, table = table.name),
@@ -65,12 +65,12 @@ pub(super) fn refine(
     if matches!(cause.mechanism, Mechanism::ColdCache | Mechanism::CacheAway)
         && let Some(missed) = used.iter().find(is_missed)
     {
-        return (name, sentence + &text!("explanation.why.scattered-miss", request = bold(missed.name)));
+        return (name, sentence + &text!("explanation.why.scattered-miss", request = quoted(missed.name)));
     }
     let is_hit = |own: &&Used| {
         own.route.reach == Reach::Every && (cause.effect == Effect::Slowness || own.failures > 0)
     };
-    let mut scatters = Vec::from_iter(used.iter().filter(is_hit).map(|own| bold(own.name)));
+    let mut scatters = Vec::from_iter(used.iter().filter(is_hit).map(|own| quoted(own.name)));
     scatters.dedup();
     let is_sharded = matches!(&run.blueprint().design.parts[part].content, Content::Database(sql) if sql.shard_count() > 1);
     if scatters.is_empty() || !is_sharded || !is_local {
@@ -137,4 +137,9 @@ fn skewed_key<'c>(catalog: &'c Catalog, used: &[Used]) -> Option<(&'c str, &'c s
             table.shard_key.iter().map(|column| &table.columns[*column]).find(|column| column.is_skewed)?;
         Some((table.name.as_str(), column.name.as_str()))
     })
+}
+
+/// Quotes a request's name. Bold type is for what the picture shows.
+fn quoted(request: &str) -> String {
+    text!("explanation.request", request)
 }
