@@ -108,7 +108,7 @@ impl App {
                 <div class="pictures">{ for (0..run.clusters.len()).map(|index| self.cluster(run, index)) }</div>
                 { draw(Tools {
                     shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed, drawing: Some(Boards::open(&run.layout, self.shown, None)).filter(|boards| shows_lanes && boards.are_beside),
-                    followed_key: self.followed_key(run), shown: self.shown, offers_by_hand: run.clusters.len() < 4,
+                    followed_key: self.followed_key(run), shown: self.shown, offers_by_hand: run.clusters.len() < 4 && !self.is_crowded,
                     is_own: matches!(Route::current(), Route::Build | Route::Link(_)), can_undo: self.history.can_undo, can_redo: self.history.can_redo, send: self.send.clone(),
                 }) }
                 if self.is_drawing {

@@ -18,7 +18,7 @@ pub struct Tools {
     pub changed: usize,
     /// Whether the run is the user's own design, or a run that they changed or received as a link.
     pub is_own: bool,
-    /// Whether the toolbar has the button for sending single requests. With four designs there is no room, so
+    /// Whether the toolbar has the button for sending single requests. Where tabs choose the pictures there is no room, so
     /// only the menus have it.
     pub offers_by_hand: bool,
     /// The editor state that switches back to the component diagram, while designs are shown as nodes grouped
