@@ -28,6 +28,20 @@ pub(super) fn without_guards(statements: &str) -> String {
     Vec::from_iter(split(statements).into_iter().map(|clauses| clauses.plain)).join(";")
 }
 
+/// Returns whether all writes and locks stand between the first `BEGIN` and the `COMMIT` that follows it.
+pub(super) fn writes_in_one_transaction(statements: &[Clauses]) -> bool {
+    let position = |words: &[&str]| {
+        statements
+            .iter()
+            .position(|own| !own.touches_rows() && words.iter().any(|word| has_word(&own.plain, word)))
+    };
+    let Some(begin) = position(&["BEGIN", "START"]) else { return false };
+    let inside = begin..position(&["COMMIT"]).unwrap_or(statements.len());
+    let may_be_outside =
+        |own: &Clauses| !own.touches_rows() || has_word(&own.plain, "SELECT") && !own.locks();
+    statements.iter().enumerate().all(|(index, own)| inside.contains(&index) || may_be_outside(own))
+}
+
 pub(super) fn has_word(text: &str, word: &str) -> bool {
     text.split(|sign: char| !sign.is_alphanumeric() && sign != '_').any(|own| own.eq_ignore_ascii_case(word))
 }
@@ -66,10 +80,6 @@ impl Clauses {
         }
         clauses.plain += &kept.join(" AND ");
         clauses
-    }
-
-    pub fn begins_transaction(&self) -> bool {
-        !self.touches_rows() && (has_word(&self.plain, "BEGIN") || has_word(&self.plain, "START"))
     }
 
     pub fn touches_rows(&self) -> bool {

@@ -4,7 +4,7 @@
 //! `AND balance + :amount >= 0`. It does not change which rows a statement touches, so the simulator runs the statement
 //! without it.
 
-use super::clauses::{Clauses, has_word, split};
+use super::clauses::{Clauses, has_word, split, writes_in_one_transaction};
 use super::facts::unique_keys;
 use super::matching::Match;
 use super::meaning::{Meaning, Verb, Written};
@@ -19,7 +19,7 @@ impl Match<'_> {
         let (request, name) = (self.request, &self.request.name);
         let (own, mut clauses) = (Meaning::of(self.data, self.plan), split(text));
         let is_on_ring = self.data.schema.tables.iter().any(|table| table.store == Store::Ring);
-        let is_transaction = !is_on_ring && clauses.iter().any(Clauses::begins_transaction);
+        let is_transaction = !is_on_ring && writes_in_one_transaction(&clauses);
         clauses.retain(Clauses::touches_rows);
         let statements = Vec::from_iter(self.plan.statements.iter().zip(&clauses));
         let of_writes = statements.iter().filter(|(statement, _)| statement.write.is_some());

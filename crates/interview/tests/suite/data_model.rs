@@ -247,12 +247,14 @@ fn a_wallet_needs_a_transaction_a_relative_update_and_a_unique_transfer() {
     let task = QuestionFile::parse(question).unwrap().data_model.unwrap();
     let sound = task.samples[0].answer(&task);
     let lock = "BEGIN; SELECT balance FROM accounts WHERE account_id = :account FOR UPDATE;";
+    let early_lock = lock.replace("BEGIN;", "") + " BEGIN;";
     let absolute = ("balance + :amount", ":balance");
     for (edits, expected) in [
         (vec![("= :account;", "= :account AND balance+:amount >= 0;")], None),
         (vec![absolute, ("BEGIN;", lock)], None),
         (vec![absolute], Some(Mistake::Race)),
         (vec![("BEGIN;", ""), ("; COMMIT", "")], Some(Mistake::NotAtomic)),
+        (vec![absolute, ("BEGIN;", &early_lock)], Some(Mistake::NotAtomic)),
         (vec![("UNIQUE (", "KEY (")], Some(Mistake::KeyNotUnique)),
     ] {
         let edited = edits.iter().fold(sound.as_sql(), |text, (old, new)| text.replace(old, new));
