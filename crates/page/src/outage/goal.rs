@@ -45,7 +45,7 @@ fn verdict(report: &Value) -> Html {
         ("bad", with_figure.unwrap_or_else(|| text!("outage.goal.missed", design)))
     } else if all("faults").any(|fault| fault["has_target"] == false) {
         ("warning", text!("outage.goal.no-target", design))
-    } else if all("checks").all(|check| check["verdict"] == "kept") {
+    } else if all("checks").next().is_some() && all("checks").all(|check| check["verdict"] == "kept") {
         ("ok", text!("outage.goal.met", design))
     } else {
         ("warning", text!("outage.goal.undecided", design))
