@@ -2,7 +2,7 @@
 
 use crate::event::SqlHost;
 use crate::message::Row;
-use crate::shard_map::{KeyRange, ShardMap};
+use crate::shard_map::KeyRange;
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId};
@@ -10,7 +10,6 @@ use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{OperationKind, Request, Response, Selected, Versioned};
 use faultline_workload::statements::{Reply, query_of};
 use faultline_workload::tally::{COUNT_MAX, Tally};
-use std::rc::Rc;
 
 /// The rows received so far from the shards of one query.
 #[derive(Clone, Debug, Default)]
@@ -19,8 +18,6 @@ pub struct Gathered {
     /// The number of shards that have answered, and the last one's response.
     pub(super) shards: u16,
     pub(super) last: Option<Response>,
-    /// The map by which the shards were chosen, if a statement's query needs the rows of several.
-    map: Option<Rc<ShardMap>>,
 }
 
 /// Returns the result with which a server tells a proxy which of the keys it has searched for a statement.
@@ -31,18 +28,6 @@ pub(crate) fn range_read(range: Option<KeyRange>) -> Versioned {
 }
 
 impl Gathered {
-    pub(super) fn by(map: &Rc<ShardMap>) -> Gathered {
-        Gathered { map: Some(Rc::clone(map)), ..Gathered::default() }
-    }
-
-    /// Returns whether a shard has searched other keys than it was asked for, because keys have just moved. Its rows
-    /// would leave gaps in the result, or repeat those of another shard.
-    pub(super) fn is_of_other_range(&self, shard: u16, response: &Response) -> bool {
-        self.map
-            .as_ref()
-            .is_some_and(|map| response.result != range_read(map.shards[usize::from(shard)].range))
-    }
-
     pub fn add(&mut self, rows: &[Row]) {
         self.rows.extend_from_slice(rows);
     }

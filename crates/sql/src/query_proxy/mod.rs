@@ -93,6 +93,17 @@ struct Query {
     /// When the query was first buffered for the cut-over of a range move.
     paused_since: Option<SimTime>,
     gathered: Gathered,
+    /// The map by which the shards were chosen, if a statement's query needs the rows of several.
+    routed_by: Option<Rc<ShardMap>>,
+}
+
+impl Query {
+    /// Returns whether a shard has searched other keys than it was asked for, because keys have just moved. Its rows
+    /// would leave gaps in the result, or repeat those of another shard.
+    fn is_of_other_range(&self, shard: u16, response: &Response) -> bool {
+        let map = self.routed_by.as_ref();
+        map.is_some_and(|map| response.result != gather::range_read(map.shards[usize::from(shard)].range))
+    }
 }
 
 /// An attempt in flight from a query proxy to a shard.
@@ -235,6 +246,7 @@ impl QueryProxy {
             drains: None,
             paused_since: None,
             gathered: Gathered::default(),
+            routed_by: None,
         };
         match self.queries.insert(now, query) {
             Ok(ticket) => {
@@ -255,10 +267,9 @@ impl QueryProxy {
         query.round = query.round.wrapping_add(1);
         query.failure = None;
         let reach = self.settings.keys.catalog().and_then(|catalog| reach_of(catalog, &query.request));
-        query.gathered = match reach {
-            Some(Reach::Some | Reach::Lookup | Reach::Every) => Gathered::by(&self.map),
-            _ => Gathered::default(),
-        };
+        query.gathered = Gathered::default();
+        query.routed_by =
+            matches!(reach, Some(Reach::Some | Reach::Lookup | Reach::Every)).then(|| Rc::clone(&self.map));
         let (request, round, joined) = (query.request, query.round, query.joined);
         let shards: Vec<u16> = match request.kind {
             OperationKind::Top | OperationKind::SelectTop => {
@@ -394,7 +405,7 @@ impl QueryProxy {
                 query.joined = true;
                 self.begin(part.query, 0, ctx);
             }
-            _ if query.gathered.is_of_other_range(part.shard, &response) => {
+            _ if query.is_of_other_range(part.shard, &response) => {
                 self.handle_failure(part, Outcome::Failed(Cause::StaleMap), ctx);
             }
             kind if kind.has_rows() => {
