@@ -98,6 +98,24 @@ fn all_content_every_outage_runs_as_its_post_mortem_says_with_any_seed() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn reads_of_lost_rows_are_told_with_their_fault_and_not_as_a_recovery() {
+    let (report, _) = run("github-2018", &Value::Null, Some(1));
+    for design in [&report["clusters"][0], &report["clusters"][2]] {
+        let [of_fault, of_cache] = list(&design["explanations"]) else { panic!("{design}") };
+        let stale = |explanation: &Value| {
+            let found = list(&explanation["effects"]).iter().find(|effect| effect["effect"] == "stale_reads");
+            found.expect("stale reads")["sentence"].as_str().unwrap().to_owned()
+        };
+        let oldest = format!("up to {:.1} s old.", design["stale_age_ms_max"].as_f64().unwrap() / 1e3);
+        assert!(stale(of_fault).ends_with(&oldest), "{oldest} {of_fault}");
+        // The cache keeps a row for less than a second.
+        assert!(stale(of_cache).ends_with(" ms old."), "{of_cache}");
+        assert!(!of_fault["end"].as_str().unwrap().contains("Recovery took"), "{of_fault}");
+    }
+}
+
+#[test]
 fn every_outage_has_a_story_a_source_a_fix_and_a_lesson_that_links_to_it() {
     let index = read("static/scenarios/index.json");
     let listed = list(&index).iter().filter(|entry| entry["outage"] == true).map(|entry| &entry["name"]);

@@ -636,6 +636,22 @@ fn more_copies_are_not_advised_against_a_fault_that_strikes_the_whole_part() {
 }
 
 #[test]
+fn a_shorter_timeout_is_advised_only_to_callers_that_wait() {
+    let is_advised = |kind: &str| {
+        let mut file = drawn("people>app app>db");
+        file["clusters"][0]["design"]["parts"]["db"]["database"] = json!({"replicas": 1});
+        file["faults"] =
+            json!([{"at_ms": 2_000, "for_ms": 3_000, "do": {kind: {"nodes": {"parts": ["db"]}}}}]);
+        let session = run(scenario(&file));
+        let run = &session.clusters()[0];
+        let changes = faultline_fixes::against(run, &run.causes()[0]);
+        changes.iter().any(|change| change.fix == faultline_fixes::Fix::ShortTimeout)
+    };
+    // The machine of a killed process refuses connections, whereas a crashed one does not answer.
+    assert_eq!([is_advised("kill"), is_advised("crash")], [false, true]);
+}
+
+#[test]
 fn a_cache_that_is_away_is_no_cause_of_failures_that_wait_for_a_log() {
     let preset = faultline_content::presets::PRESETS.iter().find(|preset| preset.name == "short-links");
     let mut file = json!(preset.unwrap().scenario().unwrap());
