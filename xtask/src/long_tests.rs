@@ -118,9 +118,12 @@ pub fn run(parts: &[&Part], steps: &mut Steps) -> Result<()> {
 
 /// Returns the command that runs the native tests, including the ignored ones. Further arguments filter them.
 fn long_native_tests() -> Command {
-    let mut cargo =
-        process::native_cargo(&["test", "--profile", "long", "--no-fail-fast", "--", "--include-ignored"]);
-    cargo.envs([long()]);
+    // `cargo test` runs one executable at a time, so cores are idle while the slowest test of each one ends.
+    let has_nextest = process::answer(&mut process::native_cargo(&["nextest", "--version"])).is_some();
+    let runner: &[&str] =
+        if has_nextest { &["nextest", "run", "--cargo-profile"] } else { &["test", "--profile"] };
+    let mut cargo = process::native_cargo(runner);
+    cargo.args(["long", "--no-fail-fast", "--", "--include-ignored"]).envs([long()]);
     cargo
 }
 
