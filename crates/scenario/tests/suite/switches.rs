@@ -363,6 +363,12 @@ fn every_default_is_the_formats() {
         let scenario = with_shown(switch, &all, &plain());
         let found = value(switch, text(switch, "path"), &scenario);
         match switch.get("default") {
+            // An added setting is left out at its default, so writing that must change nothing.
+            Some(default) if !fits(default, found) && found.is_null() => {
+                let mut written = scenario.clone();
+                write(switch, default, &mut written);
+                assert_eq!(full(&written).expect("valid"), scenario, "{}: {default}", named(switch));
+            }
             Some(default) => assert!(fits(default, found), "{}: {default}, but {found}", named(switch)),
             // The one field that has none.
             None => assert_eq!(text(switch, "path"), "workload.rate_per_s"),
@@ -408,7 +414,11 @@ fn everything_that_a_switch_writes_can_be_run_and_is_known_again() {
                 design["wires"].as_array_mut().expect("a list").push(json!([from, "counts"]));
             }
             let read = full(&changed).unwrap_or_else(|error| panic!("{}: {new}: {error}", named(switch)));
-            let found = value(switch, text(switch, "path"), &read);
+            let found = match value(switch, text(switch, "path"), &read) {
+                // As on the page, a flag that is left out has its default.
+                Value::Null if switch["off"] == false && switch["default"] == true => &switch["default"],
+                found => found,
+            };
             assert!(fits(new, found), "{}: {new} was written, and {found} is read", named(switch));
             if let Some(choices) = switch["choices"].as_array() {
                 let chosen = |choice: &&Value| match choice["has"].as_str() {
