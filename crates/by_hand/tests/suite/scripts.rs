@@ -194,6 +194,8 @@ fn in_every_bundled_scenario_a_change_by_hand_is_confirmed_and_read() {
         match preset.name {
             // Its users read nothing. `users_who_only_publish_can_write_and_not_read` has it.
             "web-crawler" => continue,
+            // Its web app only enqueues jobs, and has no wire to a store from which it could read.
+            "slack-2016" => continue,
             "ad-clicks" => read.client = Label::of("advertisers"),
             _ => {}
         }
