@@ -245,7 +245,7 @@ fn assert_agree(seed: u64) -> String {
     table
 }
 
-/// The quick tests compare with seed 1, in `the_manual_shows_both_sides_as_they_are`.
+/// Seed 1 is compared in `the_manual_shows_both_sides_as_they_are`.
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
 fn twins_agree_within_their_bands() {
