@@ -317,6 +317,7 @@ impl ClusterRun {
     /// Runs the observers, and appends a point to the time series.
     fn close_bucket(&mut self) {
         let (now, bucket) = (self.world().now(), self.bucket);
+        self.second_runs.free_stale(now);
         let lag_ms = self.observe_lag();
         self.audit_transactions();
         self.simulation.check_convergence();

@@ -36,6 +36,7 @@ struct Snapshot {
 
 struct SecondRun {
     acts: Vec<(SimTime, Act)>,
+    started: SimTime,
     reached: SimTime,
     harm: HarmSeries,
     /// The simulation, and the id that each fault has in it. `None` once it has made room for others.
@@ -85,6 +86,16 @@ impl SecondRuns {
         harm
     }
 
+    /// Frees the simulations that lie further behind `now` than they have run, and keeps their results. Each holds a
+    /// history of its own, and starting it again would take at most twice as long as continuing it.
+    pub fn free_stale(&self, now: SimTime) {
+        for run in self.runs.borrow_mut().iter_mut() {
+            if now > run.reached + run.reached.since(run.started) {
+                run.live = None;
+            }
+        }
+    }
+
     /// Starts a second run that shares the first `shared` acts with the run itself.
     fn start(&self, shared: usize) -> SecondRun {
         let snapshot = self.snapshots.iter().rfind(|snapshot| snapshot.acts_done <= shared);
@@ -92,6 +103,7 @@ impl SecondRuns {
         let ids = run.injected_faults().iter().map(|fault| fault.id).enumerate().collect();
         SecondRun {
             acts: self.acts[..*acts_done].to_vec(),
+            started: run.world().now(),
             reached: run.world().now(),
             harm: run.simulation.watcher.harm.series.clone(),
             live: Some((ClusterRun::clone(run), ids)),
@@ -154,5 +166,11 @@ impl ClusterRun {
     #[doc(hidden)]
     pub fn second_run_count(&self) -> usize {
         self.second_runs.runs.borrow().len()
+    }
+
+    /// Returns the number of second runs whose simulations are still in memory.
+    #[doc(hidden)]
+    pub fn live_second_run_count(&self) -> usize {
+        self.second_runs.runs.borrow().iter().filter(|run| run.live.is_some()).count()
     }
 }

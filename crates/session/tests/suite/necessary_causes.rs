@@ -1,7 +1,7 @@
 //! A fault is blamed if and only if it matters. The oracle runs the scenario file again without the fault.
 
 use super::loaded_designs::{check_all, many, one_of};
-use faultline_engine::{Purpose, SimDuration, Stream};
+use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_session::Session;
 use faultline_session::explanation::{Reason, explanations};
 use faultline_session::frames::ending_of;
@@ -146,6 +146,28 @@ fn an_ordinary_crash_needs_no_second_run_and_a_slow_machine_needs_one() {
         assert_eq!(second_runs("crash", json!({}), node), 0, "{node}");
     }
     assert_eq!(second_runs("slow_machine", json!({"factor": 500}), "db-mysql-1-1"), 1);
+}
+
+#[test]
+fn second_runs_are_freed_after_the_harm_and_the_explanation_stays_the_same() {
+    let crash = |node: &str| during(json!({"crash": {"nodes": {"nodes": [node]}}}));
+    let mut file = drawn("people>app app>db");
+    let mut later = crash("db-mysql-1-1");
+    later["at_ms"] = 40_000.into();
+    let mut slow = during(json!({"slow_machine": {"nodes": {"nodes": ["app-service-1"]}, "factor": 500}}));
+    slow["at_ms"] = 41_000.into();
+    file["faults"] = json!([crash("app-service-1"), crash("db-mysql-1-1"), later, slow]);
+    file["duration_ms"] = 50_000.into();
+    let mut session = Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+    let mut live_at = |ms: u64| {
+        session.run_until(SimTime::from_ms(ms));
+        causes(&session);
+        session.clusters()[0].live_second_run_count()
+    };
+    assert!(live_at(20_000) >= 2);
+    assert_eq!(live_at(39_000), 0);
+    assert!(live_at(50_000) > 0);
+    assert_eq!(causes(&session), causes(&run(scenario(&file))));
 }
 
 #[test]
