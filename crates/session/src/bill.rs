@@ -15,7 +15,9 @@ use faultline_measure::growth::Change;
 use faultline_measure::load::Hottest;
 use faultline_measure::written::{decimals, whole};
 use faultline_scenario::fault::FaultSpec;
+use faultline_scenario::names::MYSQL;
 use faultline_scenario::prices::Provenance;
+use faultline_scenario::schema::DatabaseEngine;
 use faultline_service::settings::Stored;
 use faultline_texts::{separator, text};
 
@@ -89,7 +91,7 @@ pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)>
     let hours = session.prices().hours_per_month;
     let split = if run.is_here() { run.split(session.now()) } else { Vec::new() };
     let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
-    paid.map(|role| (role.role.to_string(), role.usd_per_hour.total() * hours)).collect()
+    paid.map(|role| (role_name(run, role.role), role.usd_per_hour.total() * hours)).collect()
 }
 
 /// Turns the `costs` of all clusters into bars on a common scale.
@@ -171,13 +173,13 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
 pub fn tables(session: &Session, run: &ClusterRun) -> Vec<BillTable> {
     let now = session.now();
     let hours_per_month = session.prices().hours_per_month;
-    let mut costs = cost_table(session, &run.split(now), run.summary(now).cost);
+    let mut costs = cost_table(session, run, run.summary(now).cost);
     if let Some(usd) = added_by_faults(run, now) {
         costs.note += &text!("bill.faults", usd = decimals(usd.abs(), 4), is_more = usd > 0.0);
     }
     vec![
         costs,
-        forecast_table(&run.forecast(now), &run.split(now), hours_per_month),
+        forecast_table(run, &run.forecast(now), &run.split(now), hours_per_month),
         effort_table(&effort(session, run)),
     ]
 }
@@ -191,8 +193,8 @@ pub(super) fn added_by_faults(run: &ClusterRun, now: SimTime) -> Option<f64> {
     (added.abs() > (NOISE * calm).max(0.000_05)).then_some(added)
 }
 
-fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {
-    let hours = session.prices().hours_per_month;
+fn cost_table(session: &Session, run: &ClusterRun, cost: Cost) -> BillTable {
+    let (hours, split) = (session.prices().hours_per_month, run.split(session.now()));
     let mut sum = CostKinds::default();
     split.iter().for_each(|role| sum.add(&role.usd_per_hour));
     let kinds_of_cost = CostKinds::words();
@@ -210,7 +212,7 @@ fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {
     head.extend(kinds.iter().map(|kind| kinds_of_cost[*kind].to_string()));
     let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
     let mut rows: Vec<Vec<String>> =
-        paid.map(|role| line(&role_words(role), role.machines, &role.usd_per_hour)).collect();
+        paid.map(|role| line(&role_words(run, role), role.machines, &role.usd_per_hour)).collect();
     rows.push(line(text!("bill.together"), split.iter().map(|role| role.machines).sum(), &sum));
     let hour = decimals(cost.usd_per_hour, 3);
     let note = match cost.usd_per_million_operations {
@@ -230,22 +232,38 @@ fn cost_table(session: &Session, split: &[RoleCost], cost: Cost) -> BillTable {
 
 /// Returns a role's label in the cost table, with its billed share of the time if its machines are sometimes
 /// off.
-fn role_words(cost: &RoleCost) -> String {
+fn role_words(run: &ClusterRun, cost: &RoleCost) -> String {
+    let role = role_name(run, cost.role);
     match cost.paid_share {
-        share if share < 1.0 => {
-            text!("bill.part_of_time", role = cost.role, share = decimals(share * 100.0, 1))
-        }
-        _ => cost.role.to_string(),
+        share if share < 1.0 => text!("bill.part_of_time", role, share = decimals(share * 100.0, 1)),
+        _ => role,
     }
 }
 
-fn forecast_table(forecast: &Forecast, split: &[RoleCost], hours_per_month: f64) -> BillTable {
+/// Returns a role's name in the bill. Database servers have the role `mysql` whatever their engine, so they are
+/// named by their engines.
+fn role_name(run: &ClusterRun, role: &str) -> String {
+    let has = |engine| run.blueprint().design.databases().any(|(_, sql)| sql.engine == engine);
+    match (role == MYSQL && has(DatabaseEngine::Postgresql), has(DatabaseEngine::Mysql)) {
+        (true, true) => "mysql, postgresql",
+        (true, false) => "postgresql",
+        (false, _) => role,
+    }
+    .to_string()
+}
+
+fn forecast_table(
+    run: &ClusterRun,
+    forecast: &Forecast,
+    split: &[RoleCost],
+    hours_per_month: f64,
+) -> BillTable {
     let mut head = words(&[text!("bill.machines"), text!("bill.now")]);
     head.extend(forecast.at.iter().map(|at| text!("bill.load", factor = at.factor)));
     head.push(text!("bill.busiest").to_string());
     let mut rows: Vec<Vec<String>> = Vec::new();
     for role in &forecast.roles {
-        let mut row = vec![role.role.to_string(), role.machines.to_string()];
+        let mut row = vec![role_name(run, role.role), role.machines.to_string()];
         row.extend(role.machines_at.iter().map(|machines| whole(*machines)));
         row.push(busiest(&role.hottest));
         rows.push(row);

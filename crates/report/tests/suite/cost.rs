@@ -567,3 +567,25 @@ fn the_bill_of_a_share_is_that_of_the_whole_system_with_its_stored_data() {
         "ten times the load stores ten times the data"
     );
 }
+
+#[test]
+fn the_bill_names_database_servers_by_their_engines() {
+    for (engines, name) in [
+        (["mysql", "mysql"], "mysql"),
+        (["postgresql", "postgresql"], "postgresql"),
+        (["postgresql", "mysql"], "mysql, postgresql"),
+    ] {
+        let [one, other] = engines.map(|engine| json!({"database": {"engine": engine}}));
+        let session = run(scenario(&json!({
+            "version": 1, "name": "engines", "title": "Engines", "duration_ms": 1_000, "workload": {"rate_per_s": 10, "reads": 0.5},
+            "clusters": [{"design": {
+                "parts": {"people": {"users": {}}, "app": {"service": {}}, "one": one, "other": other},
+                "wires": [["people", "app"], ["app", "one"], ["app", "other"]],
+            }}],
+        })));
+        let bill = bill::bill(&session, 0).unwrap();
+        let in_tables = bill.tables[..2].iter().flat_map(|table| &table.rows).map(|row| &row[0]);
+        let names = in_tables.chain(bill.bars[0].parts.iter().map(|(name, _)| name));
+        assert_eq!(Vec::from_iter(names.filter(|name| name.contains("sql"))), [name; 3]);
+    }
+}
