@@ -150,12 +150,12 @@ fn write_rows(out: &mut String, rows: &[&Row]) {
     let width = rows.iter().map(|row| row.title.chars().count()).max().unwrap_or_default();
     for row in rows {
         let lines = row.trials.iter().flat_map(|trial| {
-            let why = trial
-                .why
-                .first()
-                .filter(|_| row.verdict == Verdict::Broken)
-                .map(|why| format!("  {} {why}", trial.heading));
-            std::iter::once(trial.outcome()).chain(why.map(|why| format!("  {}", why.trim_start())))
+            let mut lines = vec![trial.outcome()];
+            if let Some(why) = trial.why.first().filter(|_| row.verdict == Verdict::Broken) {
+                lines.extend((!trial.heading.is_empty()).then(|| format!("  {}", trial.heading)));
+                lines.push(format!("  Why: {why}"));
+            }
+            lines
         });
         for (place, line) in lines.enumerate() {
             let _ = writeln!(out, "  {:<width$}  {line}", if place == 0 { &row.title } else { "" });
