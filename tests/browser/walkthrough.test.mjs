@@ -82,6 +82,8 @@ async function walk(name, screen) {
       await page.locator(".live").scrollIntoViewIfNeeded();
       await page.locator(".live svg .named").first().waitFor();
     }
+    // The picture is laid out again a few frames after the tables above it have arrived.
+    if ((await illegible(page)).length > 0) await page.waitForTimeout(500);
     found.push(...(await illegible(page)).map((problem) => `${name}, ${title}: ${problem}`));
     const { y, height } = await page.locator(".walk-ways .primary").boundingBox();
     if (y + height > screen.viewport.height) found.push(`${name}, ${title}: Next is out of sight`);
