@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
 
-import { addParts, partIn } from "./controls.mjs";
+import { addParts, partIn, showFaults } from "./controls.mjs";
 import { launchBrowser, long, mainPath, openPage, screens, settings, withCores } from "./harness.mjs";
 
 let browser;
@@ -115,6 +115,7 @@ test("a part that is not wired yet stays on the board when fixes are used", long
   const { page } = opened;
   await page.keyboard.press("Escape");
   await addParts(page, "Workers");
+  await showFaults(page);
   await button(page, "Can it be broken?").click();
   await page.getByRole("checkbox", { name: /At least 95.*succeed$/ }).uncheck();
   await button(page, "Try to break it").click();

@@ -60,7 +60,7 @@ test("a worker is killed, and others get its partitions", long, async () => {
   await button(opened, "Other faults").click();
   await button(opened, "Kill a worker").click();
   await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
-  await opened.page.getByRole("button", { name: /^Workers, node 1,.*killed/ }).first().waitFor();
+  await button(opened, "Workers, node 1 down").first().waitFor();
   await opened.page.getByText("has been silent for too long").first().waitFor();
   await opened.page.getByText("from its checkpoint").first().waitFor();
   opened.assertNoProblems();
