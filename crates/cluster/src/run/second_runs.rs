@@ -1,8 +1,8 @@
 //! Runs a cluster again without some of its faults, to see which harm would have come anyway.
 //!
 //! A second run starts from a snapshot taken before the first fault that it leaves out, and repeats all other faults
-//! at their times. It is simulated only when a [judgement](crate::diagnosing::necessity) asks for it, and only as far
-//! as that needs. All clones of a run share its second runs, so a checkpoint holds none of its own, and a rewind
+//! at their times. It is simulated only when a [judgement](crate::diagnosing::necessity) asks for it, and usually only
+//! as far as that needs. All clones of a run share its second runs, so a checkpoint holds none of its own, and a rewind
 //! loses none. Which snapshots and second runs are kept affects how long a judgement takes, never its result.
 
 use super::ClusterRun;
@@ -14,10 +14,14 @@ use std::rc::Rc;
 
 /// Maximum number of snapshots. The one before the first fault always stays.
 const SNAPSHOTS_MAX: usize = 3;
-/// Maximum number of second runs that can be continued, and of those whose results are kept. A judgement of three
-/// faults needs seven.
+/// Number of the most recently used second runs that can be continued, and of those whose results are kept. A
+/// judgement of three faults needs seven.
 const LIVE_MAX: usize = 8;
 const KEPT_MAX: usize = 256;
+/// A second run is large after this many events of its own, whose history takes one to three megabytes.
+const LARGE_EVENTS: u64 = 100_000;
+/// Maximum number of large second runs that can be continued. Any other is simulated ahead of need, and then freed.
+const LARGE_LIVE_MAX: usize = 2;
 
 /// Something that was done to a run. A fault is named by its index among those that have begun.
 #[derive(Clone, PartialEq)]
@@ -37,6 +41,7 @@ struct Snapshot {
 struct SecondRun {
     acts: Vec<(SimTime, Act)>,
     started: SimTime,
+    events_at_start: u64,
     reached: SimTime,
     harm: HarmSeries,
     /// The simulation, and the id that each fault has in it. `None` once it has made room for others.
@@ -77,10 +82,15 @@ impl SecondRuns {
             Some(place) => runs.remove(place),
             None => self.start(self.acts.iter().take_while(|act| act.0 < until && is_done(act)).count()),
         };
-        run.advance(&acts, until);
+        runs.iter_mut().rev().skip(LIVE_MAX - 1).for_each(|run| run.live = None);
+        if run.reached < until {
+            run.advance(&acts, until);
+            if run.is_large() && runs.iter().filter(|run| run.is_large()).count() >= LARGE_LIVE_MAX {
+                run.run_ahead_and_free(&acts);
+            }
+        }
         let harm = run.harm.clone();
         runs.push(run);
-        runs.iter_mut().rev().filter(|run| run.live.is_some()).skip(LIVE_MAX).for_each(|run| run.live = None);
         let surplus = runs.len().saturating_sub(KEPT_MAX);
         runs.drain(..surplus);
         harm
@@ -90,7 +100,7 @@ impl SecondRuns {
     /// history of its own, and starting it again would take at most twice as long as continuing it.
     pub fn free_stale(&self, now: SimTime) {
         for run in self.runs.borrow_mut().iter_mut() {
-            if now > run.reached + run.reached.since(run.started) {
+            if now > run.twice_as_far() {
                 run.live = None;
             }
         }
@@ -104,6 +114,7 @@ impl SecondRuns {
         SecondRun {
             acts: self.acts[..*acts_done].to_vec(),
             started: run.world().now(),
+            events_at_start: run.events(),
             reached: run.world().now(),
             harm: run.simulation.watcher.harm.series.clone(),
             live: Some((ClusterRun::clone(run), ids)),
@@ -120,6 +131,21 @@ impl SecondRun {
         }
         let rest = wanted.strip_prefix(&self.acts[..]);
         self.live.is_some() && rest.is_some_and(|rest| rest.iter().all(|(at, _)| *at >= self.reached))
+    }
+
+    fn is_large(&self) -> bool {
+        self.live.as_ref().is_some_and(|(run, _)| run.events() - self.events_at_start >= LARGE_EVENTS)
+    }
+
+    fn twice_as_far(&self) -> SimTime {
+        self.reached + self.reached.since(self.started)
+    }
+
+    /// Doubles the time that the results cover, so that the run has to be started again only a few times.
+    fn run_ahead_and_free(&mut self, wanted: &[(SimTime, Act)]) {
+        let Some((run, _)) = &self.live else { return };
+        self.advance(wanted, self.twice_as_far().min(run.end));
+        self.live = None;
     }
 
     fn advance(&mut self, wanted: &[(SimTime, Act)], until: SimTime) {

@@ -171,6 +171,32 @@ fn second_runs_are_freed_after_the_harm_and_the_explanation_stays_the_same() {
 }
 
 #[test]
+fn only_two_large_second_runs_stay_in_memory_and_the_explanation_stays_the_same() {
+    let crash =
+        |at_ms: u64, node: &str| json!({"at_ms": at_ms, "do": {"crash": {"nodes": {"nodes": [node]}}}});
+    let mut file = drawn("people>app app>db");
+    (file["workload"]["rate_per_s"], file["duration_ms"]) = (2_000.into(), 40_000.into());
+    // The last fault begins while second runs are ahead of the run.
+    file["faults"] = json!([
+        crash(1_000, "db-mysql-1-1"),
+        crash(1_000, "db-mysql-1-1"),
+        crash(1_500, "db-mysql-1-1"),
+        crash(37_000, "app-service-1")
+    ]);
+    let mut session = Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+    for second in 1..=40 {
+        session.run_until(SimTime::from_ms(second * 1_000));
+        causes(&session);
+        let run = &session.clusters()[0];
+        if second == 36 {
+            assert!(run.second_run_count() >= 4, "{}", run.second_run_count());
+            assert_eq!(run.live_second_run_count(), 2);
+        }
+    }
+    assert_eq!(causes(&session), causes(&run(scenario(&file))));
+}
+
+#[test]
 fn faults_that_are_each_enough_or_all_needed_are_all_named() {
     let crash = |node: &str| during(json!({"crash": {"nodes": {"nodes": [node]}}}));
     let mut file = drawn("people>app app>db");
