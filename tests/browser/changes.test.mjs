@@ -40,7 +40,10 @@ for (const [how, dated] of Object.entries(HOSTS)) {
     test(`a changed lesson and scenario are seen, from a host that ${how}, ${worker}`, long, async () => {
       const folder = await oldSite();
       const host = await serve({ folder, dated });
-      const opened = await openPage(browser, { url: `${host.url}#/s/zone-partition`, keepsSite, keepsFiles: true });
+      // A download that is under way when the page closes is not kept.
+      const received = new Set();
+      const prepare = (page) => page.context().on("requestfinished", (request) => received.add(new URL(request.url()).pathname.slice(1)));
+      const opened = await openPage(browser, { url: `${host.url}#/s/zone-partition`, keepsSite, keepsFiles: true, prepare });
       const context = opened.page.context();
       await opened.page.getByRole("button", { name: "Pause", exact: true }).waitFor();
       if (keepsSite) {
@@ -58,7 +61,8 @@ for (const [how, dated] of Object.entries(HOSTS)) {
       // The next day, in the same browser.
       // An answer begins with its status, which is another one on the second day.
       const nameOf = (answer) => answer.slice("200 ".length);
-      const known = new Set(host.answers.map(nameOf));
+      const known = new Set(received);
+      assert.ok([...known].some((name) => name.includes(".wasm")), `the program was received: ${[...known]}`);
       host.answers.length = 0;
       await opened.page.close();
       const page = await context.newPage();
