@@ -8,11 +8,12 @@
 //! The simulator version and the hash of the graded content are stored outside the checksummed object, where
 //! older programs ignore them. Changing them gains nothing, because every task is replayed anyway.
 
+use super::checksum;
 use super::lesson::Lesson;
 use super::prediction::Predicted;
 use super::question::ANSWER_CHARS_MAX;
 use faultline_engine::SimTime;
-use faultline_engine::random::{bytes_hash, mix, name_hash};
+use faultline_engine::random::{mix, name_hash};
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::read;
 use faultline_scenario::parse::reworded;
@@ -215,8 +216,20 @@ impl HandIn {
         if text.len() > HAND_IN_BYTES_MAX {
             return Err(HandInError::TooLarge(text.len()));
         }
-        let unreadable = |problem: &dyn ToString| HandInError::Unreadable(problem.to_string());
         let tree = parse_json(text).map_err(HandInError::Unreadable)?;
+        let hand_in = HandIn::from_tree(&tree)?;
+        // The second checksum matches if a program has saved the file again, with sorted fields or 2.0 for 2.
+        let checksums = [checksum::of_stored(text, "hand_in"), Some(hand_in.checksum())];
+        if checksums.into_iter().flatten().any(|own| tree["checksum"] == own) {
+            Ok(hand_in)
+        } else {
+            Err(HandInError::Changed)
+        }
+    }
+
+    /// Reads a submission file's JSON without verifying its checksum.
+    pub(crate) fn from_tree(tree: &Value) -> Result<HandIn, HandInError> {
+        let unreadable = |problem: &dyn ToString| HandInError::Unreadable(problem.to_string());
         let inner = &tree["hand_in"];
         match &inner["version"] {
             Value::Null => return Err(unreadable(&"it has no `hand_in` with a `version`")),
@@ -231,9 +244,6 @@ impl HandIn {
         };
         hand_in.lesson_asks = tree["lesson_asks"].as_str().map(String::from);
         hand_in.check()?;
-        if tree["checksum"] != hand_in.checksum() {
-            return Err(HandInError::Changed);
-        }
         Ok(hand_in)
     }
 
@@ -258,9 +268,8 @@ impl HandIn {
         }
     }
 
-    /// Returns the checksum of the submission's content, independent of JSON formatting.
+    /// Returns the checksum of the submission as this program writes it.
     pub(super) fn checksum(&self) -> String {
-        let text = serde_json::to_string(self).unwrap_or_default();
-        hash_digits(bytes_hash(text.as_bytes()))
+        checksum::of(&serde_json::to_string(self).unwrap_or_default())
     }
 }

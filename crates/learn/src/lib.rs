@@ -12,6 +12,7 @@
 pub mod activity;
 pub mod attempts;
 mod autofix;
+mod checksum;
 pub mod claim;
 mod fields;
 pub mod figure;

@@ -5,11 +5,10 @@
 //! student's seed, and checks the programs of labs.
 
 use super::Plan;
+use crate::checksum;
 use crate::hand_in::{HAND_IN_BYTES_MAX, HandIn, HandInError, STUDENT_CHARS_MAX, file_name};
 use crate::lab::Programs;
-use faultline_engine::random::bytes_hash;
 use faultline_exercise::Answers;
-use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::parse::reworded;
 use faultline_scenario::typos::parse_json;
@@ -76,7 +75,8 @@ impl Submission {
 
     /// Parses the submission for one lesson. Returns `None` if the student submitted nothing for that lesson.
     pub fn lesson(&self, name: &str) -> Option<Result<HandIn, HandInError>> {
-        Some(HandIn::parse(&self.lessons.get(name)?.to_string()))
+        // The plan's checksum covers it. Its own was computed before its fields were sorted.
+        self.lessons.get(name).map(HandIn::from_tree)
     }
 
     pub fn file_name(&self) -> String {
@@ -103,7 +103,14 @@ impl Submission {
         let submission: Submission =
             read(inner).map_err(|error| unreadable(&reworded(&error, None, inner).in_file("submission")))?;
         submission.check()?;
-        if tree["checksum"] == submission.checksum() { Ok(submission) } else { Err(HandInError::Changed) }
+        // A plan's submission is stored with sorted fields, like a tree. The second checksum matches if a program
+        // has saved the file again, with 2.0 for 2.
+        let checksums = [checksum::of(&inner.to_string()), submission.checksum()];
+        if checksums.into_iter().any(|own| tree["checksum"] == own) {
+            Ok(submission)
+        } else {
+            Err(HandInError::Changed)
+        }
     }
 
     fn check(&self) -> Result<(), HandInError> {
@@ -115,9 +122,8 @@ impl Submission {
         }
     }
 
-    /// Returns a checksum that detects edited or damaged files. Anybody can compute it, so it does not prove
-    /// authenticity.
+    /// Returns the checksum of the submission as this program writes it.
     pub(crate) fn checksum(&self) -> String {
-        hash_digits(bytes_hash(json!(self).to_string().as_bytes()))
+        checksum::of(&json!(self).to_string())
     }
 }

@@ -35,6 +35,31 @@ fn a_file_gives_back_what_was_handed_in_and_tells_when_it_was_changed() {
 }
 
 #[test]
+fn a_checksum_holds_although_the_structs_have_changed_since() {
+    let sealed = |field: &str, stored: &str| {
+        let checksum = faultline_engine::random::bytes_hash(stored.as_bytes());
+        format!(r#"{{"{field}":{stored},"checksum":"{checksum:016x}"}}"#)
+    };
+    // This program writes these fields in another order, and also writes `predictions` and `tasks`.
+    let stored = r#"{"student":"Ada","seed":7,"version":1,"lesson":"a","lesson_hash":"0"}"#;
+    let lesson = sealed("hand_in", stored);
+    assert_eq!(HandIn::parse(&lesson).map(|hand_in| hand_in.seed), Ok(7));
+    assert_eq!(HandIn::parse(&lesson.replace(',', ",\r\n  ")).map(|hand_in| hand_in.seed), Ok(7));
+    assert_eq!(HandIn::parse(&lesson.replace(":7", ":8")), Err(HandInError::Changed));
+
+    let plan = serde_json::json!({
+        "version": 1, "student": "Ada", "seed": 7, "exercises": {},
+        "plan": {"faultline_plan": 1, "name": "p", "title": "P", "sections": [{"heading": "", "items": [{"lesson": "a"}]}]},
+        "lessons": {"a": serde_json::from_str::<serde_json::Value>(&lesson).expect("JSON")},
+    });
+    let plan = sealed("plan_hand_in", &plan.to_string());
+    let parse = faultline_learn::plan::submission::Submission::parse;
+    let inner = parse(&plan).expect("it is unchanged").lesson("a");
+    assert_eq!(inner.map(|inner| inner.map(|hand_in| hand_in.seed)), Some(Ok(7)));
+    assert_eq!(parse(&plan.replace("\"lesson_hash\":\"0", "\"lesson_hash\":\"1")), Err(HandInError::Changed));
+}
+
+#[test]
 fn a_hand_in_without_a_behaviour_is_of_the_first_and_its_checksum_is_as_it_was() {
     let hand_in = hand_in("Ada", 300);
     let text = made_with(FIRST_BEHAVIOUR, &hand_in);
