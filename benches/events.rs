@@ -11,13 +11,13 @@
 // A benchmark reads the wall clock; no simulation here sees it.
 #![allow(clippy::disallowed_methods)]
 
-use faultline::engine::machine::CORES_UNLIMITED;
-use faultline::engine::{
+use faultline_content::presets;
+use faultline_engine::machine::CORES_UNLIMITED;
+use faultline_engine::{
     Context, DiskSpeed, Distribution, EventQueue, Message, NetworkSpec, NodeId, NodeSpec, Output, Process,
     Purpose, SimDuration, SimTime, Stream, Transport, World,
 };
-use faultline::scenario::presets;
-use faultline::session::Session;
+use faultline_session::Session;
 use std::hint::black_box;
 use std::time::Instant;
 

@@ -13,7 +13,7 @@ fn main() {}
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {
-    use faultline::search::{Pass, Search, SearchRequest, threads};
+    use faultline_search::{Pass, Search, SearchRequest, threads};
 
     /// A search that has found nothing by then counts as this many.
     const SCHEDULES: u32 = 500;

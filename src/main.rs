@@ -7,9 +7,9 @@
 fn main() {
     use wasm_bindgen::JsCast;
     if js_sys::global().has_type::<web_sys::DedicatedWorkerGlobalScope>() {
-        faultline::ui::worker::start();
+        faultline_page::worker::start();
     } else {
-        faultline::ui::start();
+        faultline_page::start();
     }
 }
 

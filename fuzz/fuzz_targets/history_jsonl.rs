@@ -1,9 +1,9 @@
 #![no_main]
 
-use faultline::check::import::Format;
-use faultline::check::linearizability::Object;
-use faultline::check::linearizability::search::Limits;
-use faultline::report::history_check::HistoryCheck;
+use faultline_check::import::Format;
+use faultline_check::linearizability::Object;
+use faultline_check::linearizability::search::Limits;
+use faultline_report::history_check::HistoryCheck;
 use libfuzzer_sys::fuzz_target;
 
 const OBJECTS: [Object; 5] =

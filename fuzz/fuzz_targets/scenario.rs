@@ -3,5 +3,5 @@
 use libfuzzer_sys::fuzz_target;
 
 fuzz_target!(|text: &str| {
-    let _ = faultline::scenario::parse(text);
+    let _ = faultline_scenario::parse(text);
 });

@@ -2,8 +2,8 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use faultline::engine::random::bytes_hash;
-use faultline::session::link::ShareLink;
+use faultline_engine::random::bytes_hash;
+use faultline_session::link::ShareLink;
 use libfuzzer_sys::fuzz_target;
 
 /// A link whose content is this text: a fuzzer would never guess the checksum.

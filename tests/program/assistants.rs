@@ -1,10 +1,10 @@
 //! `faultline mcp` as an assistant meets it: the built program, spoken to over its standard input and output.
 
 use crate::command_line::{Scratch, json_of, refused, small};
-use faultline::scenario::fault_model::{FaultModel, Kind};
-use faultline::scenario::presets;
-use faultline::scenario::promise::Promise;
-use faultline::session::link::ShareLink;
+use faultline_content::presets;
+use faultline_scenario::fault_model::{FaultModel, Kind};
+use faultline_scenario::promise::Promise;
+use faultline_session::link::ShareLink;
 use serde_json::{Value, json};
 use std::io::{BufRead, BufReader, Read, Write};
 use std::process::{Child, Command, Stdio};
@@ -232,9 +232,8 @@ fn the_format_is_learnt_in_small_pieces() {
     let mut assistant = Assistant::new(&[]);
     let tools = assistant.ask("tools/list", json!({})).to_string();
     assert!(tools.len() < 12_000 && !tools.contains("$ref"), "{tools}");
-    let models =
-        faultline::scenario::fault_model::FaultModel::ready_made().map(|(name, ..)| name.to_string());
-    for name in faultline::scenario::promise::Promise::ALL.iter().map(ToString::to_string).chain(models) {
+    let models = faultline_scenario::fault_model::FaultModel::ready_made().map(|(name, ..)| name.to_string());
+    for name in faultline_scenario::promise::Promise::ALL.iter().map(ToString::to_string).chain(models) {
         assert!(tools.contains(&name), "find_break does not offer {name}");
     }
     for (topic, told) in [

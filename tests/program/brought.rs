@@ -1,10 +1,10 @@
 //! On the command line: files that people bring.
 
 use crate::command_line::{Scratch, error, faultline, out};
-use faultline::file_kind::{Kind, recognise};
-use faultline::report::csv::line;
-use faultline::scenario::parse;
-use faultline::workload::recorded;
+use faultline_file_kind::{Kind, recognise};
+use faultline_report::csv::line;
+use faultline_scenario::parse;
+use faultline_workload::recorded;
 use serde_json::json;
 
 /// Operations one after the other, each as `function asked => type answered`.

@@ -1,8 +1,8 @@
 //! On the command line: challenges.
 
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
-use faultline::challenge::bundled::{self, CHALLENGES};
-use faultline::challenge::file::Challenge;
+use faultline_challenge::bundled::{self, CHALLENGES};
+use faultline_challenge::file::Challenge;
 use serde_json::{Value, json};
 
 fn challenge(name: &str) -> Challenge {

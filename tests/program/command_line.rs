@@ -1,14 +1,14 @@
 //! The command line as its users meet it: the built program is run, and each error is caused.
 
-use faultline::engine::SimTime;
-use faultline::report::run_report::hash_digits;
-use faultline::scenario::fault::{FaultSpec, Selector};
-use faultline::scenario::parse;
-use faultline::scenario::presets::PRESETS;
-use faultline::session::Session;
-use faultline::session::behaviour::BEHAVIOUR;
-use faultline::session::command::{Command as Does, LoggedCommand};
-use faultline::session::link::ShareLink;
+use faultline_content::presets::PRESETS;
+use faultline_engine::SimTime;
+use faultline_report::run_report::hash_digits;
+use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_scenario::parse;
+use faultline_session::Session;
+use faultline_session::behaviour::BEHAVIOUR;
+use faultline_session::command::{Command as Does, LoggedCommand};
+use faultline_session::link::ShareLink;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};

@@ -1,16 +1,16 @@
 //! What is drawn and does not run yet is kept in links, files and interviews.
 
 use crate::command_line::{Scratch, error, faultline, out, refused};
-use faultline::challenge::attempt::design_in;
-use faultline::interview::question::Question;
-use faultline::interview::state::InterviewState;
-use faultline::scenario::draft::{DRAFT_WIRES_MAX, as_on_board};
-use faultline::scenario::{Scenario, parse};
-use faultline::session::Session;
-use faultline::session::driver::Driver;
-use faultline::session::layout::layout;
-use faultline::session::link::ShareLink;
-use faultline::session::protocol::{FromWorker, ToWorker};
+use faultline_challenge::attempt::design_in;
+use faultline_interview::question::Question;
+use faultline_interview::state::InterviewState;
+use faultline_scenario::draft::{DRAFT_WIRES_MAX, as_on_board};
+use faultline_scenario::{Scenario, parse};
+use faultline_session::Session;
+use faultline_session::driver::Driver;
+use faultline_session::layout::layout;
+use faultline_session::link::ShareLink;
+use faultline_session::protocol::{FromWorker, ToWorker};
 use serde_json::{Value, json};
 
 /// A scenario with a draft, as release 3 keeps it.

@@ -1,11 +1,11 @@
 //! Exercises: the command, the runs that show them, and when a missed kind comes back.
 
 use crate::command_line::{faultline, json_of, out, refused};
-use faultline::learn::lessons;
-use faultline::learn::practice::{Draw, PracticeLog};
-use faultline::report::run_report::RunReport;
-use faultline::report::script::unmet;
 use faultline_exercise::{KINDS, Level};
+use faultline_learn::lessons;
+use faultline_learn::practice::{Draw, PracticeLog};
+use faultline_report::run_report::RunReport;
+use faultline_report::script::unmet;
 use faultline_test_runs::{run, scenario};
 use serde_json::json;
 use std::ops::Range;

@@ -2,7 +2,7 @@
 
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
 use crate::sample_class::{LESSON, edited, hand_in, sheet, shelf, text, with_task};
-use faultline::learn::hand_in::HandIn;
+use faultline_learn::hand_in::HandIn;
 use std::process::Command;
 
 #[test]

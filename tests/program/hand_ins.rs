@@ -2,11 +2,11 @@
 
 use crate::command_line::{Scratch, faultline, out};
 use crate::sample_hand_ins::{LESSON, hand_in, made_with};
-use faultline::engine::SimTime;
-use faultline::learn::hand_in::HandIn;
-use faultline::scenario::fault::{FaultSpec, Selector};
-use faultline::session::behaviour::BEHAVIOUR;
-use faultline::session::command::Command;
+use faultline_engine::SimTime;
+use faultline_learn::hand_in::HandIn;
+use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_session::behaviour::BEHAVIOUR;
+use faultline_session::command::Command;
 
 #[test]
 fn what_was_run_is_graded_and_what_was_forged_or_copied_is_named() {

@@ -34,7 +34,7 @@ fn the_written_design_holds_against_another_search_and_differs_only_in_its_desig
     };
     assert_eq!((search(&file), search(&fixed)), (Some(1), Some(0)));
     let [before, mut after] = [&file, &fixed]
-        .map(|file| faultline::scenario::parse(&std::fs::read_to_string(file).unwrap()).unwrap());
+        .map(|file| faultline_scenario::parse(&std::fs::read_to_string(file).unwrap()).unwrap());
     after.clusters = before.clusters.clone();
     assert_eq!(after, before);
 }

@@ -2,8 +2,8 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
-use faultline::file_kind::{Kind, recognise};
-use faultline::workload::recorded;
+use faultline_file_kind::{Kind, recognise};
+use faultline_workload::recorded;
 use serde_json::{Value, json};
 use std::fs;
 
@@ -61,7 +61,7 @@ fn a_scenario_in_another_language_is_called_so() {
 fn every_kind_of_json_file_is_told_of_its_fence_or_comment() {
     let scratch = Scratch::new("fences");
     let read = |file: &str| fs::read_to_string(root().join(file)).expect("it is there");
-    let challenge = faultline::challenge::bundled::CHALLENGES[0].name;
+    let challenge = faultline_challenge::bundled::CHALLENGES[0].name;
     for (command, json, kind) in [
         (&["plan", "show"][..], read("tests/released/4/plan.json"), Some(Kind::Plan)),
         (&["grade"], read("tests/released/4/plan-submission.json"), Some(Kind::HandIn)),
@@ -304,7 +304,7 @@ fn a_history_of_a_run_is_checked_however_large_it_is() {
                "completed_ns": 10 * number + 5, "outcome": "ok", "~": padding}).to_string() + "\n"
     };
     let (scratch, history) = (Scratch::new("large-history"), String::from_iter((1..=130).map(line)));
-    assert!(history.len() > faultline::check::import::TEXT_BYTES_MAX);
+    assert!(history.len() > faultline_check::import::TEXT_BYTES_MAX);
     let checked = faultline(&["check", &scratch.file("large.jsonl", history), "--model", "register"]);
     assert_eq!(checked.status.code(), Some(1), "its last line is a stale read: {}", error(&checked));
 }
@@ -387,7 +387,7 @@ fn control_characters_in_names_are_printed_as_escapes() {
 #[test]
 fn each_kind_of_file_is_called_what_it_is() {
     let scratch = Scratch::new("kinds");
-    let large = " ".repeat(faultline::scenario::limits::TEXT_BYTES_MAX + 1);
+    let large = " ".repeat(faultline_scenario::limits::TEXT_BYTES_MAX + 1);
     let check = |command: &[&str], text: &str, kind: &str| {
         let file = scratch.file("file.json", text);
         let output = faultline(&[command, &[file.as_str()]].concat());
@@ -411,5 +411,5 @@ fn each_kind_of_file_is_called_what_it_is() {
     check(&["interview", "check"], r#"{"version": 1}"#, "interview question");
     check(&["interview", "check"], r#"{"version": 3}"#, "interview question");
     check(&["plan", "show"], r#"{"faultline_plan": 1, "name": "week"}"#, "plan");
-    check(&["challenge", "try", faultline::challenge::bundled::CHALLENGES[0].name], "{", "design");
+    check(&["challenge", "try", faultline_challenge::bundled::CHALLENGES[0].name], "{", "design");
 }

@@ -96,7 +96,6 @@ fn the_scenario_format_uses_nothing_that_is_derived_from_it() {
             "script_clients",
             "service_tables",
             "tables",
-            "compat",
         ],
         &["validate"],
         &["legacy", "parse", "idle", "draft", "file_checker", "wiring"],

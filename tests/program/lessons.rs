@@ -1,9 +1,9 @@
 //! On the command line: checking and showing lessons.
 
 use crate::command_line::{Scratch, error, faultline, out, refused};
-use faultline::learn::lesson::Lesson;
-use faultline::learn::verification::{Scenarios, examine};
-use faultline::scenario::presets;
+use faultline_content::presets;
+use faultline_learn::lesson::Lesson;
+use faultline_learn::verification::{Scenarios, examine};
 
 const PRESETS: Scenarios = &|name| {
     let preset = presets::find(name).ok_or("there is none of this name")?;

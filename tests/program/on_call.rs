@@ -1,6 +1,6 @@
 //! On the command line: incidents.
 
-use faultline::on_call::bundled::INCIDENTS;
+use faultline_on_call::bundled::INCIDENTS;
 use std::process::Command;
 
 #[test]

@@ -6,8 +6,8 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, faultline};
-use faultline::learn::lessons;
-use faultline::report::expression::Expression;
+use faultline_learn::lessons;
+use faultline_report::expression::Expression;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::fs;

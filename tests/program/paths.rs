@@ -2,11 +2,11 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, faultline, json_of, out};
-use faultline::board::Drawing;
-use faultline::report::run_report::RunReport;
-use faultline::scenario::design::Design;
-use faultline::scenario::parse::from_tree;
-use faultline::session::Session;
+use faultline_board::Drawing;
+use faultline_report::run_report::RunReport;
+use faultline_scenario::design::Design;
+use faultline_scenario::parse::from_tree;
+use faultline_session::Session;
 use serde_json::{Value, json};
 
 /// Docker's voting app, whose viewers never write.

@@ -3,16 +3,16 @@
 use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
 use crate::sample_class::{LESSON, hand_in, with_task};
-use faultline::learn::grades::book::Book;
-use faultline::learn::grades::catalog::{Catalog, Source};
-use faultline::learn::grades::sheet::Sheet;
-use faultline::learn::hand_in::seed_of;
-use faultline::learn::lessons::LESSONS;
-use faultline::learn::plan::draft::{Draft, Edit};
-use faultline::learn::plan::submission::Submission;
-use faultline::learn::plan::{PLANS, Plan, Work};
-use faultline::learn::practice::Draw;
 use faultline_exercise::{Answers, Kind, Level};
+use faultline_learn::grades::book::Book;
+use faultline_learn::grades::catalog::{Catalog, Source};
+use faultline_learn::grades::sheet::Sheet;
+use faultline_learn::hand_in::seed_of;
+use faultline_learn::lessons::LESSONS;
+use faultline_learn::plan::draft::{Draft, Edit};
+use faultline_learn::plan::submission::Submission;
+use faultline_learn::plan::{PLANS, Plan, Work};
+use faultline_learn::practice::Draw;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

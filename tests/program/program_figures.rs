@@ -2,10 +2,10 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, faultline, json_of, out};
-use faultline::learn::lesson::Lesson;
-use faultline::learn::lessons::LESSONS;
-use faultline::learn::program::{ProgramFigure, html};
 use faultline_lab::play;
+use faultline_learn::lesson::Lesson;
+use faultline_learn::lessons::LESSONS;
+use faultline_learn::program::{ProgramFigure, html};
 use std::fs;
 
 const LESSON: &str = include_str!("../released/5/lesson-with-program.md");

@@ -6,22 +6,22 @@
 
 use crate::checkout::root;
 use crate::command_line::{error, faultline, out};
-use faultline::engine::SimTime;
-use faultline::interview::guided::answers::Answers;
-use faultline::interview::guided::check::check;
-use faultline::interview::guided::walk::Walk;
-use faultline::learn::grades::catalog::Catalog;
-use faultline::learn::hand_in::HandIn;
-use faultline::learn::lesson::Lesson;
-use faultline::learn::lessons;
-use faultline::measure::written::whole;
-use faultline::report::run_report::{RunReport, hash_digits};
-use faultline::scenario::parse;
-use faultline::session::Session;
-use faultline::session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
-use faultline::session::frames::cluster_frame;
-use faultline::session::link::ShareLink;
-use faultline::session::sharing;
+use faultline_engine::SimTime;
+use faultline_guided::answers::Answers;
+use faultline_guided::check::check;
+use faultline_guided::walk::Walk;
+use faultline_learn::grades::catalog::Catalog;
+use faultline_learn::hand_in::HandIn;
+use faultline_learn::lesson::Lesson;
+use faultline_learn::lessons;
+use faultline_measure::written::whole;
+use faultline_report::run_report::{RunReport, hash_digits};
+use faultline_scenario::parse;
+use faultline_session::Session;
+use faultline_session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
+use faultline_session::frames::cluster_frame;
+use faultline_session::link::ShareLink;
+use faultline_session::sharing;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fs;
@@ -183,19 +183,6 @@ fn saved_runs_of_release_2_run_to_where_they_were_saved() {
             assert_eq!(Some(session.trace_hash()), run.trace_hash, "{}", file.display());
         }
     }
-}
-
-#[path = "../released/2/library.rs"]
-mod library_of_release_2;
-#[path = "../released/5/library.rs"]
-mod library_of_release_5;
-
-#[expect(unused_imports, deprecated, reason = "they only have to compile")]
-mod released_paths {
-    include!("../released/2/paths.rs");
-    include!("../released/3/paths.rs");
-    include!("../released/4/paths.rs");
-    include!("../released/5/paths.rs");
 }
 
 /// The folder of each release: those in `tests/released`, and any further ones in `../shared/released`.

@@ -2,11 +2,11 @@
 
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
 use crate::sample_knobs::{counting, loaded};
-use faultline::scenario::parse;
-use faultline::scenario::presets::PRESETS;
-use faultline::scenario::schema::ClusterSection;
-use faultline::session::measured::measure;
-use faultline::sweep::space::{self, Space};
+use faultline_content::presets::PRESETS;
+use faultline_scenario::parse;
+use faultline_scenario::schema::ClusterSection;
+use faultline_session::measured::measure;
+use faultline_sweep::space::{self, Space};
 use serde_json::{Value, json};
 
 #[test]

@@ -2,13 +2,13 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
-use faultline::engine::SimTime;
-use faultline::learn::grades::catalog::Catalog;
-use faultline::learn::hand_in::{HandIn, TaskRun};
-use faultline::learn::lessons;
-use faultline::learn::trial::Trial;
-use faultline::report::run_report::hash_digits;
-use faultline::scenario::script::Step;
+use faultline_engine::SimTime;
+use faultline_learn::grades::catalog::Catalog;
+use faultline_learn::hand_in::{HandIn, TaskRun};
+use faultline_learn::lessons;
+use faultline_learn::trial::Trial;
+use faultline_report::run_report::hash_digits;
+use faultline_scenario::script::Step;
 use serde_json::json;
 
 fn released() -> String {

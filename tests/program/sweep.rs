@@ -1,11 +1,11 @@
 //! On the command line: sweeps.
 
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused, small};
-use faultline::scenario::presets::PRESETS;
-use faultline::scenario::{Scenario, parse};
-use faultline::sweep::plan::{Plan, PlanError, Seeds, Slice};
-use faultline::sweep::pool;
-use faultline::sweep::row::Table;
+use faultline_content::presets::PRESETS;
+use faultline_scenario::{Scenario, parse};
+use faultline_sweep::plan::{Plan, PlanError, Seeds, Slice};
+use faultline_sweep::pool;
+use faultline_sweep::row::Table;
 use serde_json::{Value, json};
 use std::fs;
 

@@ -2,8 +2,8 @@
 //! page says nothing that is not there.
 
 use crate::checkout::{root, sources};
-use faultline::learn::figure::all_words;
-use faultline::texts::{filled, number};
+use faultline_learn::figure::all_words;
+use faultline_texts::{filled, number};
 use serde_json::{Map, Value};
 use std::collections::BTreeSet;
 use std::fs;

@@ -1,6 +1,6 @@
 //! On the command line: where keys are on a ring.
 
-use faultline::ring::token_ring::coefficient_of_variation;
+use faultline_ring::token_ring::coefficient_of_variation;
 use serde_json::Value;
 use std::process::Command;
 

@@ -2,9 +2,9 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, out};
-use faultline::report::run_report::RunReport;
-use faultline::scenario::parse;
-use faultline::session::Session;
+use faultline_report::run_report::RunReport;
+use faultline_scenario::parse;
+use faultline_session::Session;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fs;

@@ -2,11 +2,11 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
-use faultline::learn::first_minute::FirstMinute;
-use faultline::learn::glossary::Glossary;
-use faultline::learn::translation::{FOLDER, lesson_file, localise, problem, problem_of_lesson, sources};
-use faultline::quantity::Unit;
-use faultline::texts::{MARKS, TAG, content, filled, number, plain, stamp, translate};
+use faultline_learn::first_minute::FirstMinute;
+use faultline_learn::glossary::Glossary;
+use faultline_learn::translation::{FOLDER, lesson_file, localise, problem, problem_of_lesson, sources};
+use faultline_quantity::Unit;
+use faultline_texts::{MARKS, TAG, content, filled, number, plain, stamp, translate};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::fs;
@@ -79,7 +79,7 @@ fn what_is_shipped_fits_its_english_text_and_leaves_the_files_readable() {
                 "{tag}"
             );
         }
-        let scenario = faultline::scenario::parse(&local("static/scenarios/first-minute.json")).unwrap();
+        let scenario = faultline_scenario::parse(&local("static/scenarios/first-minute.json")).unwrap();
         for (step, design) in FirstMinute::parse(&local("static/first-minute.json"))
             .unwrap()
             .steps
@@ -97,7 +97,7 @@ fn names_are_listed_and_translated_only_for_display() {
     let source = |name: &str| sources.iter().find(|source| source.area == "names" && source.english == name);
     assert!(source("Bank").is_some() && source("db-mysql-1-1").is_none());
     translate([(source("Gossip ring").unwrap().key.as_str(), "Gossip-Ring")]);
-    assert_eq!(["Gossip ring", "Mine"].map(faultline::texts::name), ["Gossip-Ring", "Mine"]);
+    assert_eq!(["Gossip ring", "Mine"].map(faultline_texts::name), ["Gossip-Ring", "Mine"]);
     let path = "static/scenarios/hot-key-spike.json";
     assert_eq!(localise(path, read(path).unwrap()), read(path).unwrap());
 }

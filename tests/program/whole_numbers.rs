@@ -1,11 +1,11 @@
 //! Many programs write 3 as `3.0`. Wherever a whole number stands, in any file of ours, both are 3.
 
 use crate::sample_links::{link, packed};
-use faultline::interview::guided::question::Question;
-use faultline::learn::lesson::Lesson;
-use faultline::scenario::parse;
-use faultline::scenario::presets::{self, PRESETS};
-use faultline::session::link::ShareLink;
+use faultline_content::presets::{self, PRESETS};
+use faultline_guided::question::Question;
+use faultline_learn::lesson::Lesson;
+use faultline_scenario::parse;
+use faultline_session::link::ShareLink;
 use serde_json::{Map, Value, json};
 use std::fs;
 use std::path::Path;

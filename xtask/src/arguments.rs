@@ -30,7 +30,6 @@ Usage: cargo xtask COMMAND
                               as two zips into target/package/
   bench                       measure the page's speed against the command line's (docs/speed.md)
   swarm --runs N [--seed S]   run N random simulations, the first from seed S (default 1)
-  library-paths N COMMIT      list the public paths of release N in tests/released/N/paths.rs
   help                        print this
 
 Whatever a command needs and the machine lacks is set up first, once. Before a command changes
@@ -77,10 +76,6 @@ pub enum Command {
     BuildForTests,
     Package,
     Bench,
-    LibraryPaths {
-        release: u32,
-        commit: String,
-    },
     Swarm {
         runs: u64,
         seed: u64,
@@ -124,9 +119,8 @@ pub fn parse(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
         "build-for-tests" => without_options(parser, &name, Command::BuildForTests),
         "after-trunk" => without_options(parser, &name, Command::AfterTrunk),
         "swarm" => parse_swarm(parser),
-        "library-paths" => parse_library_paths(parser),
         _ => Err(UsageError(format!(
-            "there is no command `{name}`; there are play, test, build, swarm, bench, package, library-paths and help"
+            "there is no command `{name}`; there are play, test, build, swarm, bench, package and help"
         ))),
     }
 }
@@ -222,17 +216,6 @@ fn parse_swarm(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
     Ok(Command::Swarm { runs, seed })
 }
 
-fn parse_library_paths(mut parser: lexopt::Parser) -> Result<Command, UsageError> {
-    let release = number(&mut parser, "library-paths", "the number of a release, such as 4", 1)?;
-    let commit = parser.value().ok().and_then(|commit| commit.into_string().ok());
-    // A branch's name would be cached as if it never moved.
-    let commit =
-        commit.filter(|commit| commit.chars().all(|digit| digit.is_ascii_hexdigit())).ok_or_else(|| {
-            UsageError("library-paths needs the hash of the release's commit, such as 3b206cea".into())
-        })?;
-    without_options(parser, "library-paths", Command::LibraryPaths { release, commit })
-}
-
 fn without_options(mut parser: lexopt::Parser, name: &str, command: Command) -> Result<Command, UsageError> {
     match next(&mut parser)? {
         None => Ok(command),
@@ -288,14 +271,10 @@ mod tests {
         assert_eq!(parsed("test"), Ok(Command::Test { tier: Tier::Main, browser: true }));
         assert_eq!(parsed("test --all"), Ok(Command::Test { tier: Tier::All, browser: true }));
         assert_eq!(parsed("test --long"), Ok(Command::LongTest(PARTS.iter().collect())));
-        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[5], &PARTS[0]])));
-        let without_browser = PARTS[..5].iter().chain(&PARTS[11..]).collect();
+        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[4], &PARTS[0]])));
+        let without_browser = PARTS[..4].iter().chain(&PARTS[10..]).collect();
         assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(without_browser)));
         assert_eq!(parsed("test --page learn"), Ok(Command::PageTest(vec!["learn".to_owned()])));
-        assert_eq!(
-            parsed("library-paths 4 3b2"),
-            Ok(Command::LibraryPaths { release: 4, commit: "3b2".into() })
-        );
         assert_eq!(parsed("package"), Ok(Command::Package));
         assert_eq!(parsed("test --no-browser"), Ok(Command::Test { tier: Tier::Main, browser: false }));
         assert_eq!(parsed("build"), Ok(Command::Build(Purpose::Hosts)));
@@ -313,11 +292,10 @@ mod tests {
             ("play --port 0", "a port from 1 to 65535"),
             ("play --port 70000", "a port from 1 to 65535"),
             ("test browser", "--no-browser"),
-            ("test --long seed", "content, seeds, calibration, twins, library, site"),
+            ("test --long seed", "content, seeds, calibration, twins, site"),
             ("build --fast", "--quick"),
             ("build=1", "play, test, build, swarm"),
             ("test --no-browser=yes", "yes"),
-            ("library-paths 4 main", "the hash of the release's commit"),
             ("swarm", "--runs N"),
             ("swarm --runs none", "a whole number from 1"),
             ("swarm --runs 0", "a whole number from 1"),

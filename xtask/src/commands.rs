@@ -10,8 +10,7 @@ use crate::compile::{PageCompiler, Purpose};
 use crate::process::native_cargo as cargo;
 use crate::steps::Steps;
 use crate::{
-    browser_tests, checkout, interpreter, library, long_tests, package, plain_pages, process, quick_tests,
-    site,
+    browser_tests, checkout, interpreter, long_tests, package, plain_pages, process, quick_tests, site,
 };
 
 /// Executes a parsed command.
@@ -38,7 +37,6 @@ pub fn run(command: Command) -> Result<()> {
         Command::Test { tier, browser } => timed(|steps| quick_tests::run(tier, browser, steps))?,
         Command::PageTest(names) => quick_tests::run_page(&names)?,
         Command::LongTest(parts) => timed(|steps| long_tests::run(&parts, steps))?,
-        Command::LibraryPaths { release, commit } => library::write_paths(release, &commit)?,
         Command::AfterTrunk => site::after_trunk()?,
     }
     Ok(())

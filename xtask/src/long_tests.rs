@@ -10,8 +10,7 @@ use crate::compile::{PageCompiler, Purpose};
 use crate::quick_tests::{CHECKED, native_tests};
 use crate::steps::Steps;
 use crate::{
-    browser_tests, browsers, checkout, dependencies, installing, library, plain_pages, process, site, trunk,
-    twins,
+    browser_tests, browsers, checkout, dependencies, installing, plain_pages, process, site, trunk, twins,
 };
 
 /// Name filters for the tests that play all bundled content, or check a bundled scenario's claims.
@@ -63,12 +62,6 @@ pub static PARTS: [Part; 13] = [
         about: "experiments on real servers, such as nginx, MySQL, Patroni and Serf, compared with the simulator",
         needs_browser: false,
         run: twins::test,
-    },
-    Part {
-        name: "library",
-        about: "the library's public items are compared with those of the last release",
-        needs_browser: false,
-        run: library::test,
     },
     Part {
         name: "site",

@@ -24,7 +24,7 @@
 //! | [`package`], [`installing`] | packaging the program with its site, and installing it as users do |
 //! | [`quick_tests`], [`long_tests`] | the tiers of tests |
 //! | [`browsers`], [`browser_tests`], [`trunk`] | the page's tests and their browsers |
-//! | [`library`], [`tools`] | comparing the library with the last release, and installing what long tests need |
+//! | [`tools`] | installing what long tests need |
 //! | [`commands`] | the implementation of each command |
 
 // The lists in clippy.toml keep wall clocks and hash maps out of the simulation; this crate is not part of
@@ -48,7 +48,6 @@ mod dependencies;
 mod fingerprint;
 mod installing;
 mod interpreter;
-mod library;
 mod long_tests;
 mod model_cards;
 mod node;

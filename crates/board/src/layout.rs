@@ -42,9 +42,6 @@ pub struct BoxRequest {
     pub at: Option<Pair>,
 }
 
-#[doc(hidden)]
-pub use self::BoxRequest as Wanted;
-
 /// A box with its final position and size.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Placed {
@@ -96,7 +93,6 @@ pub fn tidy(sizes: &[Pair], wires: &[(u8, u8)], frame: Pair) -> Vec<Pair> {
 }
 
 /// Returns the centres of boxes in the given columns, with the spare room distributed evenly.
-#[doc(hidden)]
 pub fn spread(columns: &[Vec<usize>], sizes: &[Pair], frame: Pair) -> Vec<Pair> {
     let width_of = |column: &Vec<usize>| column.iter().map(|number| sizes[*number].0).fold(0.0, f32::max);
     let widths: f32 = columns.iter().map(width_of).sum();
@@ -119,7 +115,6 @@ pub fn spread(columns: &[Vec<usize>], sizes: &[Pair], frame: Pair) -> Vec<Pair> 
 
 /// Assigns boxes to columns, and orders each column from top to bottom. A box is placed near the average
 /// height of its callers.
-#[doc(hidden)]
 pub fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
     let wires: Vec<(usize, usize)> = wires
         .iter()
@@ -164,7 +159,6 @@ pub fn columns(count: usize, wires: &[(u8, u8)]) -> Vec<Vec<usize>> {
 
 /// Returns, for each box, the free position nearest to its preferred one; `None` if the boxes do not fit.
 /// Larger boxes choose first, and ties go to boxes that the user placed.
-#[doc(hidden)]
 pub fn settle(
     sizes: &[Pair],
     wanted: &[Pair],

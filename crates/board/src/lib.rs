@@ -23,7 +23,6 @@ pub mod data;
 mod designs;
 mod drawing;
 mod history;
-#[doc(hidden)]
 pub mod holders;
 pub mod layout;
 pub mod load;
@@ -38,9 +37,7 @@ pub mod regions;
 pub mod replication;
 pub mod requests;
 pub mod routes;
-#[doc(hidden)]
 pub mod tables;
-#[doc(hidden)]
 pub mod user_groups;
 pub mod wire;
 mod workload_defaults;
@@ -57,6 +54,3 @@ pub use regions::forget_lost_regions;
 
 /// The width and height of the board, in the units of part positions.
 pub const BOARD: (f32, f32) = (884.0, 520.0);
-
-#[doc(hidden)]
-pub use self::Position as Place;

@@ -11,7 +11,6 @@ use serde_json::{Value, json};
 
 /// What [`settle`] did.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct Settled {
     /// The ends of the wires that the edit added.
     pub new_wires: Vec<(String, String)>,

@@ -7,7 +7,6 @@ use faultline_texts::{separator, text};
 
 /// One sentence about consecutive steps of a path.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Line {
     /// The numbers of the steps, such as `2–4`. Empty for the sentence on when a write is confirmed.
     pub numbers: String,

@@ -13,7 +13,6 @@ const OUTBOX: &str = "outbox";
 const READ_REPLICAS: u64 = 2;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Pattern {
     Cache,
     ReadReplicas,

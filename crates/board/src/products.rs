@@ -8,7 +8,6 @@ use faultline_texts::text;
 
 /// A real product that the palette offers.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Product {
     pub name: &'static str,
     pub kind: Kind,

@@ -5,14 +5,6 @@ use super::kind::Kind;
 pub use faultline_scenario::kind::may_call;
 use faultline_texts::text;
 
-/// Returns whether two component types are the write and read entry points of a view-counting service: its
-/// collectors, and its readers or their CDN.
-#[deprecated = "users can have any number of wires"]
-pub fn go_together(one: Kind, other: Kind) -> bool {
-    use Kind::{Cdn, Collectors, Readers};
-    matches!((one, other), (Collectors, Readers | Cdn) | (Readers | Cdn, Collectors))
-}
-
 /// Returns whether a wire runs from an event log or queue to workers, which means that the workers consume
 /// it.
 pub fn is_way_of_events(drawing: &Drawing, from: &str, to: &str) -> bool {

@@ -109,7 +109,6 @@ pub fn fault(kind: &str, target: &Target, all: &[Target]) -> Option<FaultSpec> {
 }
 
 /// Merges two faults of the same kind into one fault that affects the nodes of both.
-#[doc(hidden)]
 pub fn joined(mut one: FaultSpec, other: FaultSpec) -> FaultSpec {
     for (own, more) in one.selectors_mut().into_iter().zip(other.selectors()) {
         let new = Vec::from_iter(more.nodes.iter().filter(|node| !own.nodes.contains(node)).cloned());

@@ -11,22 +11,17 @@ pub mod anomalies;
 pub mod cursor;
 pub mod edit;
 mod findings;
-#[doc(hidden)]
 pub mod fitting;
 pub mod follow;
 pub mod geometry;
 mod locks;
-#[doc(hidden)]
 pub mod marks;
 mod participants;
 pub mod playback;
 mod raft;
 mod scenes;
-#[doc(hidden)]
 pub mod stages;
-#[doc(hidden)]
 pub mod statements;
-#[doc(hidden)]
 pub mod stores;
 pub mod table;
 mod values;

@@ -128,9 +128,6 @@ pub struct ScriptPosition {
     pub since_step: u32,
 }
 
-#[doc(hidden)]
-pub use self::ScriptPosition as Place;
-
 /// The displayed state of one node in one scene.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Shown {
@@ -157,7 +154,6 @@ pub struct Row {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RowLock {
     pub is_exclusive: bool,
     pub is_waiting: bool,
@@ -165,7 +161,6 @@ pub struct RowLock {
 
 /// An edge of the wait-for graph: one client waits for a lock that another client holds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Wait {
     pub waiter: usize,
     pub holder: usize,

@@ -11,7 +11,6 @@ const EVENTS: u64 = 100_000;
 
 /// What is known after one stage of a script's run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Stage {
     /// The whole run, in one stage.
     Whole(Playback),
@@ -24,7 +23,6 @@ pub enum Stage {
 
 /// A stage with the stores of its designs.
 #[derive(Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct StageWithStores {
     pub stage: Stage,
     pub stores: Vec<Stores>,

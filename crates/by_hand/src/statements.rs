@@ -49,7 +49,6 @@ impl Subject<'_> {
                 };
                 if copies == 0 { rows } else { text!("hand.statement.written-with", rows, copies) }
             }
-            _ => return None,
         })
     }
 

@@ -72,9 +72,6 @@ pub enum RetryDecision {
     Final,
 }
 
-#[doc(hidden)]
-pub use self::RetryDecision as Verdict;
-
 /// Decides whether an outcome should be retried. An unknown outcome is retried only if the request is
 /// `idempotent`.
 pub fn judge(outcome: Outcome, idempotent: bool) -> RetryDecision {

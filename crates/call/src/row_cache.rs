@@ -18,9 +18,6 @@ pub struct CacheLimits {
     pub ttl: SimDuration,
 }
 
-#[doc(hidden)]
-pub use self::CacheLimits as Room;
-
 #[derive(Clone, Copy, Default)]
 struct CachedRow {
     cell: Cell,

@@ -6,7 +6,7 @@ use faultline_report::bound::Bound;
 use faultline_report::expression::Expression;
 use faultline_scenario::ScenarioError;
 use faultline_scenario::file_checker::Checked;
-pub use faultline_scenario::file_checker::FileChecker as Checker;
+use faultline_scenario::file_checker::FileChecker;
 use faultline_scenario::parse::read_file;
 use faultline_search::Attack;
 use serde::Deserialize;
@@ -125,7 +125,7 @@ pub struct Loss {
 impl Challenge {
     /// Parses a challenge file, and performs all checks that need no run.
     pub fn parse(text: &str) -> Result<Challenge, ScenarioError> {
-        let checker = Checker::new(text);
+        let checker = FileChecker::new(text);
         checker.version(CHALLENGE_VERSION)?;
         let challenge: Challenge =
             read_file(text, |_| Vec::new()).map_err(|error| error.in_file("challenge"))?;
@@ -142,7 +142,7 @@ impl Challenge {
         merged(&self.start, difference)
     }
 
-    fn check_texts(&self, checker: &Checker) -> Checked {
+    fn check_texts(&self, checker: &FileChecker) -> Checked {
         checker.count("brief", self.brief.len(), 1, TEXTS_MAX)?;
         checker.count("hints", self.hints.len(), 0, TEXTS_MAX)?;
         let single = [("title", &self.title), ("about", &self.about), ("idea", &self.idea)];
@@ -158,7 +158,7 @@ impl Challenge {
         texts.iter().try_for_each(|(field, text)| checker.prose(field, text, TEXT_CHARS_MAX))
     }
 
-    fn check_world(&self, checker: &Checker) -> Checked {
+    fn check_world(&self, checker: &FileChecker) -> Checked {
         for name in self.world.keys() {
             if !WORLD.contains(&name.as_str()) {
                 return checker.unknown("world", "field", name, WORLD.map(String::from).to_vec());
@@ -180,7 +180,7 @@ impl Challenge {
         Ok(())
     }
 
-    fn check_goals(&self, checker: &Checker) -> Checked {
+    fn check_goals(&self, checker: &FileChecker) -> Checked {
         let goals = &self.goals;
         checker.count("goals", goals.len(), 1, GOALS_MAX)?;
         for (at, goal) in goals.iter().enumerate() {
@@ -211,7 +211,7 @@ impl Challenge {
         Ok(())
     }
 
-    fn check_proofs(&self, checker: &Checker) -> Checked {
+    fn check_proofs(&self, checker: &FileChecker) -> Checked {
         checker.count("wins", self.wins.len(), 2, PROOFS_MAX)?;
         checker.count("loses", self.loses.len(), 1, PROOFS_MAX)?;
         let goals: Vec<String> = self.goals.iter().map(|goal| goal.name.clone()).collect();

@@ -145,6 +145,3 @@ fn summarise(goal: &Goal, number: Option<f64>, is_met: bool) -> String {
         written
     }
 }
-
-#[doc(hidden)]
-pub use self::AttemptResult as Verdict;

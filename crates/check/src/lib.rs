@@ -19,8 +19,6 @@
 
 pub mod assumptions;
 pub mod calls;
-mod compat;
-#[doc(hidden)]
 pub mod copied_rows;
 pub mod dependencies;
 pub mod elle;
@@ -35,6 +33,3 @@ pub mod staleness;
 pub mod views;
 pub mod violation;
 pub mod writes_behind;
-
-#[doc(hidden)]
-pub use compat::unseen;

@@ -129,7 +129,6 @@ impl Sessions {
     }
 
     /// Creates a checker for rows whose versions have a meaning for each kind of data.
-    #[doc(hidden)]
     pub fn of_kinds(data: Kinds, versions: Vec<Versions>) -> Sessions {
         Sessions { of_kinds: Some(Rc::new((data, versions))), ..Sessions::new(Versions::Order) }
     }

@@ -24,9 +24,6 @@ pub enum WriteOutcome {
     Lost,
 }
 
-#[doc(hidden)]
-pub use self::WriteOutcome as Fate;
-
 impl WriteOutcome {
     pub const ALL: [WriteOutcome; 5] = [
         WriteOutcome::Kept,

@@ -19,8 +19,6 @@
 //! The checker tracks the last [`WRITES_REMEMBERED`] acknowledged writes per key, which also caps how far
 //! behind a read is reported to be.
 
-mod compat;
-
 use super::violation::Witness;
 use faultline_engine::{PagedVec, SimDuration, SimTime};
 use faultline_workload::client_event::Completed;
@@ -107,7 +105,6 @@ impl AcknowledgedWrites {
     }
 
     /// Declares the rows of some kinds of data to be counters, and all others not.
-    #[doc(hidden)]
     pub fn set_counters(&mut self, data: Kinds, kinds: Carried) {
         self.changes = Some(PagedVec::filled(0, self.keys.len()));
         self.counters = Some((data, kinds));
@@ -121,7 +118,6 @@ impl AcknowledgedWrites {
     }
 
     /// Records whether a delete may take effect without having been acknowledged.
-    #[doc(hidden)]
     pub fn set_unsure_delete(&mut self, key: KeyId, delete: OperationId, is_unsure: bool) {
         let delete = (key, delete.in_attempt(0).0);
         if is_unsure {

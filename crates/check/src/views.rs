@@ -51,7 +51,6 @@ pub struct Compared {
 }
 
 /// Counts for one video and time window, obtained by tracking individual view ids.
-#[doc(hidden)]
 #[derive(Clone, Copy, Debug)]
 pub struct Followed {
     /// Number of acknowledged video views that no worker has counted.
@@ -116,7 +115,6 @@ impl ViewCounts {
 
     /// Like [`Self::compare`], but also tracks individual video views, so that duplicates and losses cannot
     /// cancel out.
-    #[doc(hidden)]
     pub fn compare_followed(
         &self,
         now: SimTime,
@@ -145,7 +143,6 @@ impl ViewCounts {
 
     /// Returns the number of acknowledged but uncounted video views whose time window ended by `due`,
     /// including dead letters.
-    #[doc(hidden)]
     pub fn overdue_or_dead(&self, due: SimTime, counted: impl Fn(KeyId, u32) -> (u64, Followed)) -> u64 {
         let mut overdue = 0;
         for (at, cell) in self.cells.iter().enumerate().filter(|(_, cell)| cell.taken > 0) {
@@ -158,6 +155,3 @@ impl ViewCounts {
         overdue
     }
 }
-
-#[doc(hidden)]
-pub use self::ViewCounts as ViewLedger;

@@ -14,10 +14,8 @@
 //! The last [`WRITES_REMEMBERED`] writes per row are tracked. An untracked write counts as older than all of
 //! them.
 
-mod compat;
-
 use super::staleness::WRITES_REMEMBERED;
-use faultline_engine::{PagedVec, SimTime};
+use faultline_engine::PagedVec;
 use faultline_workload::data::{Carried, Kinds};
 use faultline_workload::operation::{KeyId, Versioned};
 use std::rc::Rc;
@@ -25,14 +23,10 @@ use std::rc::Rc;
 /// The version assigned to writes that are too old to be tracked.
 const FORGOTTEN: u64 = 1;
 
-type Sent = (u64, SimTime);
-
 /// The recent writes to each row, in the order in which a write-behind cache or an event log accepted them.
 #[derive(Clone)]
 pub struct WritesBehind {
     keys: PagedVec<Option<Rc<Vec<Versioned>>>>,
-    /// For each row, the recent writes with an unknown outcome: their values and send times.
-    unsure: PagedVec<Option<Rc<Vec<Sent>>>>,
     /// Maps each key to its kind of data. `kinds` selects those that a cache or log acknowledges before the
     /// store has them.
     data: Kinds,
@@ -42,7 +36,7 @@ pub struct WritesBehind {
 impl WritesBehind {
     /// Creates a tracker for `keys` keys, which covers only the given kinds of data.
     pub fn new(keys: usize, data: Kinds, kinds: Carried) -> WritesBehind {
-        WritesBehind { keys: PagedVec::filled(None, keys), unsure: PagedVec::filled(None, keys), data, kinds }
+        WritesBehind { keys: PagedVec::filled(None, keys), data, kinds }
     }
 
     /// Returns whether writes to a row are acknowledged before its store has them.

@@ -19,23 +19,18 @@ pub mod script;
 
 pub use building::{blueprint, directory as resolve, records, world as build};
 pub use diagnosing::{blame, lock_waits};
-#[doc(hidden)]
 pub use faultline_node::placement;
 pub use faultline_node::{message, role};
-#[doc(hidden)]
 pub use measuring::bill;
 pub use measuring::copies;
-#[doc(hidden)]
 pub use measuring::{events, operations, stores::StoreFigures};
 pub use measuring::{
     flows, incidents, message_labels as errand, tap, transactions, trouble as root_cause,
     view_counts as counted, watcher,
 };
-#[doc(hidden)]
 pub use {building::faults::effective_faults, measuring::user_figures::UserFigures, run::waiting::Waiting};
 
 /// The causes of harm, for the crates that explain them.
-#[doc(hidden)]
 pub mod causes {
     pub use crate::diagnosing::cause::{Cause, Effect, Example, Mechanism, Role};
     pub use crate::diagnosing::end::End;

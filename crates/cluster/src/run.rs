@@ -3,7 +3,6 @@
 //! This file advances the cluster. `run/queries.rs` has the methods that read it.
 
 mod causes;
-mod compat;
 mod keys;
 mod queries;
 mod requests;
@@ -115,7 +114,6 @@ impl ClusterRun {
     }
 
     /// Like [`ClusterRun::new`], but ignores the scenario's script.
-    #[doc(hidden)]
     pub fn without_script(
         scenario: &Scenario,
         section: &ClusterSection,
@@ -214,7 +212,6 @@ impl ClusterRun {
 
     /// Returns the node that accepted a write after a capture of [`Wanted::Writes`] began: the first that stored
     /// it, or buffered it for its store.
-    #[doc(hidden)]
     pub fn acceptor_of(&self, write: OperationId) -> Option<NodeId> {
         self.simulation.watcher.acceptors.as_ref()?.get(&write.in_attempt(0).0).copied()
     }
@@ -225,13 +222,11 @@ impl ClusterRun {
     }
 
     /// Starts to trace a request that has not been sent yet, or else to list the requests that end.
-    #[doc(hidden)]
     pub fn begin_tracing(&mut self, request: Option<&faultline_trace::Request>) {
         self.simulation.begin_tracing(request);
     }
 
     /// Ends what [`ClusterRun::begin_tracing`] began, and returns its record.
-    #[doc(hidden)]
     pub fn end_tracing(&mut self) -> faultline_trace::Recorder {
         self.simulation.end_tracing()
     }
@@ -401,7 +396,6 @@ impl ClusterRun {
     }
 
     /// Takes the events since the last call.
-    #[doc(hidden)]
     pub fn take_events(&mut self) -> Vec<Event> {
         self.simulation.watcher.take_events()
     }

@@ -35,9 +35,6 @@ pub enum ServerRole {
     Down,
 }
 
-#[doc(hidden)]
-pub use self::ServerRole as Office;
-
 /// A summary of a Raft log entry for display.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Content {
@@ -89,9 +86,6 @@ pub enum RaftSummary {
     Confirmed,
     TimeoutNow,
 }
-
-#[doc(hidden)]
-pub use self::RaftSummary as Says;
 
 /// A Raft state machine whose log entries can be summarised for display.
 pub trait Shown: StateMachine {

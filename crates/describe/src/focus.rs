@@ -14,12 +14,10 @@ pub struct Focus {
 }
 
 impl Focus {
-    #[doc(hidden)]
     pub fn has_key(&self, key: KeyId) -> bool {
         self.keys.contains(&key)
     }
 
-    #[doc(hidden)]
     pub fn has_operation(&self, id: OperationId) -> bool {
         self.operations.as_ref().is_none_or(|operations| operations.contains(&id))
     }

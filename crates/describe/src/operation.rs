@@ -5,7 +5,6 @@ use faultline_engine::NodeId;
 
 /// What an operation that is under way is waiting for.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Wait {
     /// An earlier operation has to end first. The field is the ring node that it moves, if there is one.
     Turn(Option<NodeId>),
@@ -15,7 +14,6 @@ pub enum Wait {
 
 /// Why an operation failed. The store is as it was before, unless a variant says otherwise.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Failure {
     /// The operator cancelled the operation.
     Cancelled,

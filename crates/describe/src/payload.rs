@@ -26,9 +26,6 @@ pub struct RowPayload {
     pub ballot: Option<u64>,
 }
 
-#[doc(hidden)]
-pub use self::RowPayload as Cargo;
-
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Purpose {
     Request(OperationKind),
@@ -88,7 +85,6 @@ pub enum Series {
 
 impl RowPayload {
     /// Returns the payload without its values, for a message that only refers to writes.
-    #[doc(hidden)]
     pub fn without_values(self) -> RowPayload {
         RowPayload { values: Vec::new(), ..self }
     }
@@ -111,9 +107,6 @@ pub struct SentRequests {
     /// The key and the operation of each sent request, by sender and ticket (request handle).
     tickets: BTreeMap<(NodeId, Series, Ticket), (KeyId, Option<OperationId>)>,
 }
-
-#[doc(hidden)]
-pub use self::SentRequests as Questions;
 
 impl SentRequests {
     /// Records a message that has just been sent. Takes the result of [`Reading::read_call`], and returns

@@ -10,7 +10,6 @@ pub const WRITES_MAX: usize = 64;
 
 /// What a request waits for inside a node, other than a core, a disk or a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Waiting {
     Lock,
     /// A connection of a pool.

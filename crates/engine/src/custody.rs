@@ -41,7 +41,6 @@ pub enum Release {
 
 /// A change in the set of writes that a node holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Report {
     /// The process has stopped and lost its memory. The engine emits this report itself.
     Stopped {
@@ -158,7 +157,6 @@ pub enum Report {
 
 /// A progress report of a worker that aggregates events into sums.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Summing {
     /// The worker has added the event at `offset` to an in-memory sum.
     Counted { id: u64, key: u32, window: u32, partition: u16, offset: u32 },

@@ -119,7 +119,6 @@ impl<P: Process> World<P> {
 
     /// Gives the messages of `senders` their own delays by class, in place of
     /// [`NetworkSpec::class_delays`] and [`NetworkSpec::class_zone_extras`].
-    #[doc(hidden)]
     pub fn set_class_delays(
         &mut self,
         senders: &[NodeId],

@@ -26,7 +26,6 @@ const UNREACHABLE: LogRefusal = LogRefusal::NotLeader { hint: None };
 
 /// An in-flight fetch or offset commit, sent to a partition's leader.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct FetcherRequest {
     pub partition: u16,
     pub generation: u64,
@@ -34,11 +33,7 @@ pub struct FetcherRequest {
     pub commits: Option<u64>,
 }
 
-#[doc(hidden)]
-pub use self::FetcherRequest as Asked;
-
 /// The difference between a consumer's new partition assignment and its previous one.
-#[non_exhaustive]
 pub struct Reassigned {
     /// Partitions that other consumers have owned while this one was presumed dead. The consumer must discard
     /// its state for them.

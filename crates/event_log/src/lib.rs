@@ -33,7 +33,6 @@ pub mod controller;
 mod describe;
 pub mod entries;
 pub mod events;
-#[doc(hidden)]
 pub mod fetcher;
 pub mod group;
 mod holding;

@@ -30,9 +30,6 @@ pub enum MemberStatus {
     Returns,
 }
 
-#[doc(hidden)]
-pub use self::MemberStatus as Belonging;
-
 impl Member {
     /// Returns the member's status, first leaving the group if one fetch has been processed for longer than
     /// `max.poll.interval.ms`.

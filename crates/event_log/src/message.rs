@@ -175,7 +175,6 @@ pub enum LogTimer {
 /// The timers of an additional producer in a process. The first producer uses the equivalent variants of
 /// [`LogTimer`].
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub enum ProducerTimer {
     Linger { partition: u16, number: u32 },
     TimeOut,

@@ -83,6 +83,3 @@ pub struct ReplicaStatus {
     /// The new in-sync set that a leader requests, if any (Kafka's `AlterPartition`).
     pub wish: Option<u8>,
 }
-
-#[doc(hidden)]
-pub use self::ReplicaStatus as OfReplica;

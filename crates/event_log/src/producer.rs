@@ -55,14 +55,8 @@ pub enum DeliveryOutcome {
     Unknown(Cause),
 }
 
-#[doc(hidden)]
-pub use self::DeliveryOutcome as Fate;
-
 /// A callback that receives each event's delivery outcome, and the node that submitted the event.
 pub type OnDelivery<'t, P> = &'t mut dyn FnMut(&Request, NodeId, DeliveryOutcome, &mut Context<P>);
-
-#[doc(hidden)]
-pub use self::OnDelivery as Told;
 
 /// An event that waits to be batched, and the caller that awaits its outcome.
 #[derive(Clone, Copy)]

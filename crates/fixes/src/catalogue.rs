@@ -9,7 +9,6 @@ use strum_macros::VariantArray;
 /// A kind of change to one part of a design, such as adding retries or a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, VariantArray)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Fix {
     Balance,
     SecondNode,

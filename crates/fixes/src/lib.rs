@@ -21,7 +21,6 @@ use serde::{Deserialize, Serialize};
 
 /// A fix, together with the part that it is applied to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Change {
     pub fix: Fix,
     /// The part's key.

@@ -75,10 +75,6 @@ impl CacheNode {
         self.behind.as_ref()
     }
 
-    pub fn behind_mut(&mut self) -> Option<&mut WriteBehind> {
-        self.behind.as_mut()
-    }
-
     /// Returns the client that calls the store, if this is a read-through cache.
     pub(crate) fn store_client(&self) -> Option<&Application> {
         self.through.as_ref().map(|through| &through.client)

@@ -124,7 +124,6 @@ impl Edge {
     }
 
     /// Sends requests for the address of `owner` to the load balancer `holder` from now on.
-    #[doc(hidden)]
     pub fn on_address_claimed(&mut self, holder: NodeId, owner: NodeId) {
         self.route.arrange(holder, (owner, owner));
     }

@@ -30,7 +30,6 @@ pub mod queue;
 mod read_through;
 pub mod search_index;
 mod seen_events;
-#[doc(hidden)]
 pub mod server;
 pub mod settings;
 pub mod third_party;

@@ -120,10 +120,6 @@ impl MemoryStore {
         self.settings.shards.of(key) == self.pair.map_or(own, |(first, _)| first)
     }
 
-    pub fn is_persistent(&self) -> bool {
-        self.settings.persistence.is_some()
-    }
-
     pub fn row_count(&self) -> usize {
         self.rows.len()
     }

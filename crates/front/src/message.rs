@@ -127,7 +127,6 @@ impl FrontMessage {
     }
 
     /// Returns the node whose address the sender serves, if this is a load balancer's advertisement or announcement.
-    #[doc(hidden)]
     pub fn claimed_address(&self) -> Option<NodeId> {
         match *self {
             FrontMessage::Primary { pair: (first, last) } if first == last => Some(first),

@@ -12,7 +12,6 @@ use faultline_workload::operation::Request;
 
 /// A borrowed incoming message, used to choose how much CPU time it costs.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub enum Incoming<'m> {
     Request(&'m Request),
     Front(&'m FrontMessage),

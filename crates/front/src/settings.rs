@@ -351,9 +351,6 @@ pub enum CommitPolicy {
     Each,
 }
 
-#[doc(hidden)]
-pub use self::CommitPolicy as Telling;
-
 /// Where a consumer takes its events from.
 pub enum Source {
     Log(Rc<Log>),

@@ -97,6 +97,3 @@ fn busy(cluster: &Value) -> Value {
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[], Vec::as_slice)
 }
-
-#[doc(hidden)]
-pub use self::NarrationLine as Told;

@@ -475,6 +475,3 @@ fn whole_or_float(number: f64) -> Value {
     }
     Number::from_f64(number).map_or(Value::Null, Value::Number)
 }
-
-#[doc(hidden)]
-pub use self::Position as Place;

@@ -78,7 +78,6 @@ pub(crate) enum Outcome {
 /// baseline, the scenario's own faults, or searched schedules.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Spot {
     /// No target: the baseline run without faults.
     Nothing,
@@ -94,7 +93,6 @@ pub enum Spot {
 /// The result of one run under a fault schedule: a verdict for each promise, and an explanation. `**` marks
 /// emphasis in the texts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Trial {
     pub faults: Schedule,
     pub seed: u64,
@@ -113,7 +111,6 @@ pub struct Trial {
 
 /// The result of checking one promise against one run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Judged {
     pub promise: Promise,
     pub verdict: Verdict,
@@ -138,7 +135,6 @@ impl Judged {
 
 /// A design's cost, latency and overhead in a fault-free run.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Price {
     pub usd_per_month: f64,
     pub read_ms_p99: Option<f64>,

@@ -13,7 +13,6 @@ use faultline_session::explanation::part_title;
 use faultline_texts::text;
 
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Progress {
     pub step: Step,
     /// The rows of the table of weak spots, ordered by when each got its first result.
@@ -29,7 +28,6 @@ pub struct Progress {
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Step {
     #[default]
     Table,
@@ -45,7 +43,6 @@ pub enum Step {
 
 /// A row in the table of weak spots: the impact of the single faults that target one part or zone.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Row {
     pub spot: Spot,
     pub title: String,
@@ -58,7 +55,6 @@ pub struct Row {
 
 /// One fix in a repair, with its description and the evidence that it is needed.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Made {
     pub change: Change,
     /// The display name of the part that the fix changes.
@@ -75,7 +71,6 @@ pub struct Made {
 
 /// The fixes that were found for a set of promises. Each fix is necessary, but a shorter list may exist.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Repair {
     pub promises: Vec<Promise>,
     pub fixes: Vec<Made>,

@@ -21,7 +21,6 @@ use faultline_texts::text;
 const GUESSES: u32 = 100;
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Request {
     /// The scenario to harden. It is run once unchanged. All other runs keep its administrative operations,
     /// such as a join, but not its faults.

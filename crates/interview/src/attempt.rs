@@ -52,7 +52,6 @@ const REPAIR: &str = "_repair";
 
 /// A change to the candidate's data model.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum ModelEdit {
     /// Chooses the store with this key.
     Store(String),
@@ -68,7 +67,6 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 /// The durations that a candidate has named for one design.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct Named {
     pub durations: Durations,
     /// Whether the interview has moved on, so that they are final.
@@ -78,7 +76,6 @@ pub struct Named {
 /// What a candidate has done in one deep dive.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct DiveAnswers {
     pub answer: String,
     /// Whether they are at the board to change their design, and what they have submitted there last.
@@ -97,7 +94,6 @@ pub struct DiveAnswers {
 
 /// A step that a candidate takes in a deep dive.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum DiveMove {
     /// Answers the open question: first the dive's own, and then the one after its case.
     Answer(String),

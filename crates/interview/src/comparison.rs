@@ -12,7 +12,6 @@ use serde::Serialize;
 use serde_json::Value;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Comparison {
     pub parts: Vec<Difference>,
     /// Those at a part that a fix changes come first.
@@ -22,7 +21,6 @@ pub struct Comparison {
 
 /// A part or a wire, and what each design has in its place.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Difference {
     pub what: String,
     pub own: String,
@@ -31,7 +29,6 @@ pub struct Difference {
 
 /// A setting that has to change for a requirement, and that the model answer has otherwise.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct SettingDifference {
     /// The part's key in the design, and in the model answer.
     pub part: String,

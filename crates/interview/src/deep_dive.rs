@@ -14,7 +14,6 @@ use serde_json::Value;
 
 /// How far a deep dive has come.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct DiveProgress {
     /// The case in the interviewer's words. Empty while it has not been run.
     pub says: String,

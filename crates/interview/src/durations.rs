@@ -20,7 +20,6 @@ pub type Durations = BTreeMap<String, f64>;
 
 /// A duration that the interviewer asks for.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct Number {
     /// Its key in [`Durations`].
     pub setting: String,

@@ -93,8 +93,3 @@ pub fn storage_prices(question: &Question) -> Option<String> {
 pub(super) fn list(value: &Value) -> impl Iterator<Item = &Value> {
     value.as_array().into_iter().flatten()
 }
-
-#[deprecated = "this reads a missing field as 0: call `Value::as_f64`"]
-pub fn number(value: &Value) -> f64 {
-    value.as_f64().unwrap_or(0.0)
-}

@@ -48,9 +48,3 @@ mod tuning;
 pub mod variants;
 pub mod verdict;
 pub mod work;
-
-#[doc(hidden)]
-pub use state as sitting;
-
-#[doc(hidden)]
-pub use topic_matcher as hearing;

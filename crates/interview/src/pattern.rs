@@ -7,7 +7,6 @@ use serde::Serialize;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Pattern {
     DualWrite,
     SinglePointOfFailure,

@@ -17,7 +17,6 @@ pub(crate) const FILE_KIND: &str = "interview question";
 pub(crate) const ADDED_FIELDS: [&str; 3] = ["hints", "deep_dives", "data_model"];
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct QuestionFile {
     pub question: Question,
     pub hints: Vec<Hint>,
@@ -28,7 +27,6 @@ pub struct QuestionFile {
 /// A sentence on how to draw something, which would give a part of the answer away.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Hint {
     /// Kinds of part. A mock interview shows the hint once the drawing has one of them.
     pub with: Vec<String>,
@@ -38,7 +36,6 @@ pub struct Hint {
 /// A short exchange on something that the question is known for.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct DeepDive {
     pub name: String,
     pub title: String,
@@ -58,7 +55,6 @@ pub struct DeepDive {
 /// A situation with several options, of which some are sound.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct DiveDecision {
     pub ask: String,
     pub options: Vec<DiveOption>,
@@ -66,7 +62,6 @@ pub struct DiveDecision {
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct DiveOption {
     pub name: String,
     pub label: String,
@@ -79,7 +74,6 @@ pub struct DiveOption {
 /// What the simulator does to the candidate's drawing in a deep dive.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Case {
     /// The case in the interviewer's words, as a template.
     pub says: String,

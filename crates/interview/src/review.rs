@@ -19,7 +19,6 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Review {
     /// The results of the drawing as it is.
     pub as_drawn: Exam,

@@ -486,6 +486,3 @@ impl Exchange {
         self.topics.iter().filter_map(|name| hearing.topic(name)).any(|topic| topic.useless)
     }
 }
-
-#[doc(hidden)]
-pub use self::InterviewState as Sitting;

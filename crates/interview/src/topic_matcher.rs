@@ -207,6 +207,3 @@ fn stem(word: &str) -> String {
     let singular = if word.ends_with("ss") { word.to_string() } else { without(word, &["s"]) };
     without(&singular, &["ing", "ied", "ed", "ie", "e", "y"])
 }
-
-#[doc(hidden)]
-pub use self::TopicMatcher as Hearing;

@@ -378,6 +378,3 @@ fn time(question: &Question, attempt: &Attempt) -> Skill {
     };
     Skill { title: text!("skill.time"), grade: Some(grade), said: feedback, points }
 }
-
-#[doc(hidden)]
-pub use self::Assessment as Verdict;

@@ -158,6 +158,3 @@ impl Printed<'_> {
         format!("{before}{sign}{grouped}{}", &self.text[self.end..])
     }
 }
-
-#[doc(hidden)]
-pub use self::ClaimResult as Verdict;

@@ -244,7 +244,6 @@ impl Figure {
     }
 
     /// Returns the keys of a design's stores whose tables the reader may edit. `scenario` is the figure's, as JSON.
-    #[doc(hidden)]
     pub fn editable_tables(&self, scenario: &Value, cluster: usize) -> Vec<String> {
         let stores = self.switches.iter().filter_map(|path| store_of_tables(&resolve(scenario, path).ok()?));
         stores.filter(|(own, _)| *own == cluster).map(|(_, key)| key).collect()

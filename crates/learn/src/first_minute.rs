@@ -81,6 +81,3 @@ pub fn told(sentence: &str, report: &str) -> Result<String, String> {
     let report: Value = parse_tree(report).map_err(|error| error.to_string())?;
     say(sentence, &report).map_err(|error| error.to_string())
 }
-
-#[doc(hidden)]
-pub use self::TimedFault as Blow;

@@ -34,7 +34,6 @@ pub const LABS: &[Bundled] = faultline_content::labs!(bundled);
 pub type Programs = BTreeMap<String, String>;
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct LabFile {
     pub title: String,
     pub about: String,
@@ -47,7 +46,6 @@ pub struct LabFile {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Step {
     pub id: String,
     pub title: String,

@@ -25,26 +25,19 @@ mod graded_hash;
 pub mod grades;
 pub mod grading;
 pub mod hand_in;
-#[doc(hidden)]
 pub mod lab;
 pub mod lesson;
 pub mod lessons;
-#[doc(hidden)]
 pub mod listing;
 mod markdown;
-#[doc(hidden)]
 pub mod markup;
 mod markup_lints;
 pub mod mistake;
 pub mod notation;
-#[doc(hidden)]
 pub mod outline;
-#[doc(hidden)]
 pub mod plan;
-#[doc(hidden)]
 pub mod practice;
 pub mod prediction;
-#[doc(hidden)]
 pub mod program;
 pub mod program_block;
 pub mod progress_file;
@@ -60,6 +53,3 @@ pub mod trial;
 pub mod verification;
 pub mod walkthrough;
 pub mod walkthroughs;
-
-#[doc(hidden)]
-pub use verification as examination;

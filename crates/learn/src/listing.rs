@@ -5,7 +5,6 @@ use serde::Deserialize;
 
 /// An entry in a content folder's `index.json`.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
-#[non_exhaustive]
 pub struct Entry {
     #[serde(alias = "name")]
     file: String,

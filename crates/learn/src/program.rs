@@ -15,7 +15,6 @@ use std::collections::BTreeMap;
 pub(crate) const KIND: &str = "program";
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct ProgramFigure {
     /// The figure's name in its address. If the author gives none, [`ProgramFigure::all_in`] numbers it.
     pub id: String,
@@ -32,7 +31,6 @@ pub struct ProgramFigure {
 
 /// One of the runs that a figure offers.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Case {
     pub label: String,
     /// The texts before the first step and after the last.

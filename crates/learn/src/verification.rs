@@ -339,6 +339,3 @@ impl From<Mistake> for Finding {
         Finding { line: mistake.line, what }
     }
 }
-
-#[doc(hidden)]
-pub use self::FindingKind as What;

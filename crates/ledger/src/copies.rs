@@ -16,7 +16,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Counts of the writes that one derived copy has applied, still awaits, or lacks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct CopyCounts {
     /// Number of writes that have taken effect at the derived copy.
     pub applied: u64,

@@ -80,7 +80,6 @@ pub struct Evidence {
 
 /// Acknowledged writes that were lost at one node for one cause, at once or in close succession.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Loss {
     /// When the first of the writes was lost. `until` is the time of the last.
     pub at: SimTime,

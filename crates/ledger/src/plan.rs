@@ -9,8 +9,6 @@ use faultline_workload::sampling::Sample;
 /// n` is the [`Feed`] of log events that component `n` reads.
 pub type HolderSet = u64;
 
-#[doc(hidden)]
-pub use self::HolderSet as Places;
 /// A set of derived copies, by their index in [`Plan::copies`].
 pub type Copies = u128;
 
@@ -154,9 +152,6 @@ pub struct NodeLocation {
     /// change-data-capture connector, of the binlog that it reads.
     pub place: HolderSet,
 }
-
-#[doc(hidden)]
-pub use self::NodeLocation as Seat;
 
 /// A design as the lost-write checker sees it: stores, routes, log consumers and derived stores.
 #[derive(Clone)]

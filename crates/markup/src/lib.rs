@@ -16,7 +16,6 @@ pub enum Node<S = Infallible> {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Element<S = Infallible> {
     pub tag: &'static str,
     pub attributes: Vec<(&'static str, String)>,

@@ -152,6 +152,3 @@ impl PromotionHistory {
         (count, last)
     }
 }
-
-#[doc(hidden)]
-pub use self::PromotionHistory as PromotionLedger;

@@ -100,7 +100,6 @@ impl Incidents {
     }
 
     /// Returns the sum of two sets of counts.
-    #[doc(hidden)]
     #[must_use]
     pub fn plus(self, other: Incidents) -> Incidents {
         Incidents(std::array::from_fn(|kind| self.0[kind].saturating_add(other.0[kind])))

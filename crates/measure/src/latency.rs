@@ -68,7 +68,6 @@ impl Latencies {
     }
 
     /// Returns the number of latencies above a limit.
-    #[doc(hidden)]
     pub fn count_above(&self, limit: SimDuration) -> u64 {
         self.count() - self.histogram.count_between(0, limit.0)
     }

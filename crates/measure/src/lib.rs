@@ -8,7 +8,6 @@
 //! and [`transactions`] keeps transaction counts and history.
 
 pub mod cause;
-mod compat;
 pub mod convergence;
 pub mod cost;
 mod counts;
@@ -19,10 +18,8 @@ pub mod growth;
 pub mod latency;
 pub mod limits;
 pub mod load;
-#[doc(hidden)]
 pub mod named_requests;
 pub mod off_time;
-#[doc(hidden)]
 pub mod recent;
 pub mod recorder;
 pub mod restores;
@@ -33,8 +30,6 @@ pub mod transactions;
 pub mod visibility;
 pub mod written;
 
-#[doc(hidden)]
-pub use compat::{copies, updates};
 pub use cost::Cost;
 pub use latency::LatencySummary;
 pub use summary::Summary;

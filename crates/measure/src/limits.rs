@@ -31,6 +31,3 @@ impl RateLimitChecker {
         f64::from(self.most.saturating_sub(self.limit)) / f64::from(self.limit)
     }
 }
-
-#[doc(hidden)]
-pub use self::RateLimitChecker as LimitLedger;

@@ -7,7 +7,6 @@ use faultline_engine::{SimDuration, SimTime};
 
 /// The finished requests of one name.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct RequestTally {
     pub requests: u64,
     pub failures: u64,
@@ -36,7 +35,6 @@ impl Default for RequestTally {
 }
 
 #[derive(Clone, Default)]
-#[non_exhaustive]
 pub struct NamedRequests {
     /// The tallies, in the order of the requests' names. Those of the last names are missing until one has finished.
     pub tallies: Vec<RequestTally>,

@@ -1,7 +1,5 @@
 //! Counts and checks the operations that one cluster's clients report.
 
-mod compat;
-
 pub use super::counts::Counts;
 use super::latency::Latencies;
 use super::off_time::OffTime;
@@ -88,7 +86,6 @@ pub struct Recorder {
     /// of acknowledged writes.
     pub lost_at_birth: Lost,
     acknowledged: AcknowledgedWrites,
-    former: compat::Former,
     /// The additional sibling values returned by the read that is about to complete.
     siblings: Vec<u64>,
     /// The earlier write that wins over the most recently completed write, if any.
@@ -110,10 +107,6 @@ pub struct Recorder {
     /// The record of transactions for isolation checks, if the run has transactions or checks a guarantee
     /// about them.
     pub transactions: Option<Box<TransactionChecker>>,
-    /// A deprecated tracker of derived stores. Always `None` in a simulation, whose ledger of writes tracks
-    /// them instead.
-    #[allow(deprecated)]
-    pub copies: Option<Box<crate::copies::CopyLedger>>,
     pub limits: Vec<RateLimitChecker>,
     /// Number of successful operations that no checker examined.
     pub unchecked: u64,
@@ -136,7 +129,6 @@ impl Recorder {
 
     /// Creates a recorder for a cluster with `keys` keys. `behind` tracks rows whose writes are acknowledged
     /// before the store has them.
-    #[doc(hidden)]
     pub fn of_rows(keys: usize, rows: Rows, behind: Option<WritesBehind>) -> Recorder {
         let shards = match rows {
             Rows::OfShards(shards) | Rows::OfShardsAndRings(shards) => Some(shards),
@@ -175,7 +167,6 @@ impl Recorder {
             stale_ages: Latencies::default(),
             lost_at_birth: Lost::default(),
             acknowledged: AcknowledgedWrites::new(keys, rows == Rows::Counters),
-            former: compat::Former::default(),
             siblings: Vec::new(),
             overtaken_by: None,
             promotions: shards.map(PromotionHistory::new),
@@ -187,7 +178,6 @@ impl Recorder {
             has_only_views: rows == Rows::Views,
             further_off_time: OffTime::default(),
             transactions: None,
-            copies: None,
             limits: Vec::new(),
             unchecked: 0,
         }
@@ -195,7 +185,6 @@ impl Recorder {
 
     /// Sets what the versions of each kind of data mean. Stores of counters and of siblings can stand beside
     /// stores that order their writes.
-    #[doc(hidden)]
     pub fn set_versions(&mut self, data: &Kinds, versions: Vec<Versions>) {
         let counters = Carried::of((0..versions.len()).filter(|kind| versions[*kind] == Versions::Count));
         if !counters.is_empty() {
@@ -254,7 +243,6 @@ impl Recorder {
     }
 
     /// Records that a delete was sent. Reads may see its effect before it is acknowledged.
-    #[doc(hidden)]
     pub fn delete_invoked(&mut self, id: OperationId, key: KeyId) {
         self.acknowledged.set_unsure_delete(key, id, true);
     }
@@ -270,18 +258,14 @@ impl Recorder {
         match done.outcome {
             Outcome::Ok if done.kind.is_write() => {
                 self.writes_between += 1;
-                self.judge_write(done, now)
+                {
+                    self.record_write(done, now);
+                    None
+                }
             }
             Outcome::Ok => self.judge_read(done, now),
-            _ => self.ended(done),
+            _ => None,
         }
-    }
-
-    /// Stops tracking an operation that failed or has an unknown outcome. Such operations are never
-    /// violations.
-    fn ended(&mut self, done: &Completed) -> Option<Finding> {
-        self.former.ended(done.id);
-        None
     }
 
     /// Records and checks a finished operation. [`violation`](Self::violation) gives the evidence for a
@@ -297,7 +281,7 @@ impl Recorder {
         self.has_reads |= done.kind == OperationKind::Read;
         self.count(done.outcome, done.kind.is_write());
         if !done.outcome.is_ok() {
-            return self.ended(done);
+            return None;
         }
         let latency = now.since(done.invoked);
         match done.kind {
@@ -307,7 +291,10 @@ impl Recorder {
             }
             kind if kind.is_write() => {
                 self.record_latency(true, latency, now);
-                self.judge_write(done, now)
+                {
+                    self.record_write(done, now);
+                    None
+                }
             }
             OperationKind::Scan => self.query(|recorder| &mut recorder.scans, latency),
             OperationKind::Top => self.query(|recorder| &mut recorder.tops, latency),
@@ -319,7 +306,6 @@ impl Recorder {
     /// counted only if it is a whole request.
     pub fn unjudged(&mut self, done: &Completed, is_whole: bool, now: SimTime) {
         self.unchecked += u64::from(done.outcome.is_ok());
-        self.ended(done);
         if is_whole {
             self.concluded(done, done.kind.is_write(), now);
         }
@@ -437,9 +423,9 @@ impl Recorder {
         Some(Finding::StaleRead(stale))
     }
 
-    fn judge_write(&mut self, write: &Completed, now: SimTime) -> Option<Finding> {
+    fn record_write(&mut self, write: &Completed, now: SimTime) {
         if self.has_only_views {
-            return None;
+            return;
         }
         let is_of_shards = self.is_of_shards(write);
         if self.is_behind(write.key) || is_of_shards {
@@ -452,11 +438,9 @@ impl Recorder {
         let is_behind_own = shadowed.is_some_and(|shadowed| shadowed.by_own);
         self.overtaken_by = shadowed.map(|shadowed| shadowed.by);
         self.sessions.wrote(write, is_behind_own && !is_of_shards, now);
-        let promotions = self.promotions.as_mut().filter(|_| is_of_shards);
-        let is_late = promotions
-            .is_some_and(|epochs| epochs.acknowledged(write.shard.into(), write.result.version, write.key));
-        (self.former.is_counting && self.count_by_history(write, shadowed, is_late))
-            .then_some(Finding::LostWrite)
+        if let Some(promotions) = self.promotions.as_mut().filter(|_| is_of_shards) {
+            promotions.acknowledged(write.shard.into(), write.result.version, write.key);
+        }
     }
 
     /// Returns whether a SQL shard ordered an acknowledged write, as opposed to a leaderless store, a cache
@@ -488,7 +472,6 @@ impl Recorder {
     }
 
     /// Records that a SQL shard began a new epoch after the transaction with sequence number `base`.
-    #[doc(hidden)]
     pub fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
         self.promotions.iter_mut().for_each(|promotions| promotions.began_epoch(shard, epoch, base));
     }
@@ -505,7 +488,6 @@ impl Recorder {
 
     /// Like [`errant`](Self::errant), for one of several databases. `first_shard` is the number of the
     /// database's first shard among all shards, or `None` if its writes are not acknowledged to clients.
-    #[doc(hidden)]
     pub fn errant_of(&mut self, first_shard: Option<u16>, errant: (NodeId, u8, u64, KeyId)) {
         self.errant.push(first_shard, errant);
     }

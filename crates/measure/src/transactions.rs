@@ -279,6 +279,3 @@ fn fate(outcome: Outcome) -> TransactionOutcome {
         Outcome::Unknown(_) => TransactionOutcome::Unknown,
     }
 }
-
-#[doc(hidden)]
-pub use self::TransactionChecker as TransactionLedger;

@@ -65,7 +65,6 @@ pub enum Message {
 
 impl Message {
     /// Returns the request, or the first of several, that a caller sends to another part.
-    #[doc(hidden)]
     pub fn first_call(&self) -> Option<&Request> {
         match self {
             Message::Request(request) => Some(request),
@@ -75,7 +74,6 @@ impl Message {
     }
 
     /// Returns the rows of the reply to a query.
-    #[doc(hidden)]
     pub fn as_selected(&self) -> Option<&Selected> {
         if let Message::Selected(selected) = self { Some(selected) } else { None }
     }

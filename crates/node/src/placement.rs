@@ -23,7 +23,6 @@ pub enum Home {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Placement {
     pub home: Home,
     /// The nodes that answer reads of the key, by the newest shard map or ring.

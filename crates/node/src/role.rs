@@ -174,13 +174,6 @@ impl Role {
         }
     }
 
-    pub fn as_object_store(&self) -> Option<&ObjectStore> {
-        match self {
-            Role::ObjectStore(store) => Some(store),
-            _ => None,
-        }
-    }
-
     pub fn as_queue(&self) -> Option<&Queue> {
         match self {
             Role::Queue(queue) => Some(queue),

@@ -188,9 +188,3 @@ impl Hidden {
         causes
     }
 }
-
-#[doc(hidden)]
-pub use self::Location as Place;
-
-#[doc(hidden)]
-pub use self::CauseKind as Kind;

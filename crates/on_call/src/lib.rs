@@ -19,6 +19,3 @@ pub mod proof;
 pub mod shift;
 pub mod signal;
 pub mod variant;
-
-#[doc(hidden)]
-pub use variant as night;

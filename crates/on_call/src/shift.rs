@@ -93,9 +93,3 @@ impl GradedDiagnosis {
         (marks.chain([self.is_harm_right]).filter(|is_right| *is_right).count(), 2 * self.causes.len() + 1)
     }
 }
-
-#[doc(hidden)]
-pub use self::GradedDiagnosis as Verdict;
-
-#[doc(hidden)]
-pub use self::PlayerAction as Deed;

@@ -228,9 +228,3 @@ fn parts(session: &Session, monitoring: &Monitoring) -> Vec<Part> {
     };
     order.into_iter().map(part).collect()
 }
-
-#[doc(hidden)]
-pub use self::Variant as Night;
-
-#[doc(hidden)]
-pub use self::VariantError as NightError;

@@ -18,7 +18,6 @@ const LABEL_HEIGHT: f32 = 16.0;
 const SAMPLES: u8 = 24;
 
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct CutMarks {
     /// The y coordinates of the horizontal lines that depict a network partition between zones or regions.
     pub lines: Vec<f32>,

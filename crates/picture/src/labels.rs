@@ -27,7 +27,6 @@ const ALONG: [f32; 9] = [0.5, 0.4, 0.6, 0.3, 0.7, 0.2, 0.8, 0.1, 0.9];
 const BADGE: f32 = 11.0;
 
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Label {
     /// The label's bounding box, which includes one extra line if it has room for the wire's rate.
     pub rect: Rect,

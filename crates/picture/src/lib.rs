@@ -104,7 +104,6 @@ pub enum Form {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Card {
     pub form: Form,
     pub nodes: Vec<u16>,
@@ -155,7 +154,6 @@ impl Card {
 
 /// The horizontal band and the label that depict a zone or a region in the diagram.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Lane {
     pub name: String,
     pub rect: Rect,
@@ -165,7 +163,6 @@ pub struct Lane {
 
 /// The room below a store for the sentence that says why the followed key lives where it does.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Note {
     pub part: usize,
     pub rect: Rect,
@@ -174,7 +171,6 @@ pub struct Note {
 /// The laid-out diagram of one design: its cards (boxes for nodes or parts), bands for zones, token rings and
 /// wires.
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct Cards {
     /// All cards. On a board, the cards of the parts come first, in the order of the parts.
     pub cards: Vec<Card>,

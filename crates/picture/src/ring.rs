@@ -12,7 +12,6 @@ pub const TRACK_WIDTH: f32 = 12.0;
 const GOSSIP_LINKS_MAX: usize = 100;
 
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Ring {
     /// The index of the ring's part.
     pub part: usize,
@@ -27,7 +26,6 @@ pub struct Ring {
 /// The token ranges of one ring node, as drawn arcs. Each has a start and a length, in fractions of a full
 /// circle from the top.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct RingRange {
     pub node: u16,
     pub colour: usize,

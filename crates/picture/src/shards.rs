@@ -35,7 +35,6 @@ const BUS_HEIGHT: f32 = 20.0;
 
 /// The column of one shard.
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct ShardColumn {
     pub part: usize,
     pub shard: u8,

@@ -27,7 +27,6 @@ pub enum Tone {
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
-#[non_exhaustive]
 pub struct CardState {
     pub tone: Tone,
     /// The health of the least healthy node that the card depicts.

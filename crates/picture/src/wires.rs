@@ -27,7 +27,6 @@ pub enum WireUse {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-#[non_exhaustive]
 pub struct Wire {
     /// The indexes of the two cards that the wire connects.
     pub ends: (usize, usize),

@@ -18,7 +18,6 @@ pub fn text(report: &RunReport, ending: &Ending) -> String {
 }
 
 /// Formats the four answers of each design and the explanations, followed by all `tables` or else a short footer.
-#[doc(hidden)]
 pub fn explained(session: &Session, report: &RunReport, tables: bool) -> String {
     let ending = ending_beside_explanations(session);
     let next = vec![String::new(), format!("{} {}", text!("ending.next"), plain(&ending.next))];

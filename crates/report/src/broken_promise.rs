@@ -64,7 +64,6 @@ pub fn look_at_failures(session: &Session, cluster: usize) -> Option<Explanation
 }
 
 /// Like [`look_at_failures`], for a reader who has already been told the cause.
-#[doc(hidden)]
 pub fn first_failures(session: &Session, cluster: usize) -> Option<Explanation> {
     let of_failures =
         |line: &&Line| line.cluster == Some(cluster as u8) && line.evidence == Some(Evidence::Failures);
@@ -74,7 +73,6 @@ pub fn first_failures(session: &Session, cluster: usize) -> Option<Explanation> 
 }
 
 /// Returns the sentence about the root cause of most failed requests, with a space before it.
-#[doc(hidden)]
 pub fn main_cause(run: &ClusterRun) -> Option<String> {
     run.most_blamed().map(|blamed| cause_sentence(run, blamed))
 }

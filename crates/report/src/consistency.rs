@@ -57,7 +57,6 @@ pub struct LostReport {
 
 /// Acknowledged writes that were lost at one node for one cause, at once or in close succession.
 #[derive(Clone, Debug, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct LossReport {
     /// The times of the first and the last loss in the group, in ms.
     pub at_ms: f64,

@@ -35,7 +35,6 @@ pub struct PartReport {
 
 /// Metrics of the finished requests of one group of users.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-#[non_exhaustive]
 pub struct UsersReport {
     pub requests: u64,
     /// Number of requests that failed or got no answer.

@@ -28,7 +28,6 @@ const UNBOUNDED: f64 = 1e18;
 
 /// Describes operations to which a guarantee applies, but which no checker examined.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Unjudged {
     /// The ids of the components that served the unchecked operations; empty if the reason applies to the
     /// whole run.

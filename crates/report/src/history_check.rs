@@ -72,9 +72,6 @@ pub struct OperationSummary {
     pub operation: String,
 }
 
-#[doc(hidden)]
-pub use self::OperationSummary as Told;
-
 /// Returns a data type's name for the `--model` option.
 pub fn model_name(object: Object) -> &'static str {
     match object {

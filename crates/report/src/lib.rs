@@ -14,12 +14,10 @@ pub mod broken_promise;
 pub mod chart;
 pub mod consistency;
 pub mod copies;
-#[doc(hidden)]
 pub mod coverage;
 pub mod csv;
 pub mod cut_ledger;
 pub mod diagram;
-#[doc(hidden)]
 pub mod explanations;
 pub mod expression;
 pub mod files;
@@ -29,7 +27,6 @@ pub mod history_file;
 mod history_notes;
 mod linearize;
 pub mod markdown;
-#[doc(hidden)]
 pub mod markup;
 pub mod outcome;
 pub mod page;
@@ -37,7 +34,6 @@ pub mod plots;
 pub mod promises;
 pub mod questions;
 mod recovery;
-#[doc(hidden)]
 pub mod requests;
 pub mod root_causes;
 pub mod run_report;
@@ -47,15 +43,10 @@ pub mod series_file;
 pub mod service;
 pub mod space_time;
 pub mod storage;
-#[doc(hidden)]
 pub mod stores;
 pub mod table;
 pub mod transactions;
 pub mod verdict;
 mod view_evidence;
 mod view_promises;
-#[doc(hidden)]
 pub mod waiting;
-
-#[doc(hidden)]
-pub use consistency as truth;

@@ -71,9 +71,6 @@ pub struct PromiseStatus {
     pub unjudged_parts: Vec<String>,
 }
 
-#[doc(hidden)]
-pub use self::PromiseStatus as Standing;
-
 /// Why a guarantee does not apply to a design, as a clause.
 #[derive(Clone, Copy)]
 enum Misfit {

@@ -2,8 +2,8 @@
 
 use faultline_cluster::causes::{Cause, Effect};
 use faultline_cluster::run::ClusterRun;
+use faultline_session::advice::against_failures;
 use faultline_session::explanation::{Names, sentence};
-use faultline_session::root_cause_words::advice;
 use serde::Serialize;
 
 /// A root cause of failed requests: the node at which their critical path ends. It is a view of a cause of the
@@ -33,7 +33,7 @@ pub fn root_causes(run: &ClusterRun) -> Vec<RootCauseReport> {
         until_ms: cause.last.as_ms_f64(),
         failures: cause.count,
         sentence: sentence(&names, cause).replace("**", ""),
-        advice: names.put_into(&advice(run, &cause.root)).replace("**", ""),
+        advice: names.put_into(&against_failures(run, &cause.root)).replace("**", ""),
     };
     run.causes().iter().filter(|cause| cause.effect == Effect::Failures).map(report).collect()
 }

@@ -19,9 +19,6 @@ pub struct Broadcast {
     pub by: u16,
 }
 
-#[doc(hidden)]
-pub use self::Broadcast as Told;
-
 #[derive(Clone, Copy, Debug)]
 struct Waiting {
     told: Broadcast,

@@ -36,6 +36,3 @@ pub mod storage;
 pub mod timer;
 pub mod token_ring;
 pub mod view;
-
-#[doc(hidden)]
-pub use ring_status as place;

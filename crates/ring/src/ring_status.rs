@@ -102,9 +102,6 @@ pub struct RingStatus {
     pub received: u64,
 }
 
-#[doc(hidden)]
-pub use self::RingStatus as Place;
-
 impl RingStatus {
     /// Returns the node's join, leave or replacement in progress, if any.
     pub fn under_way(&self) -> Option<Move> {
@@ -148,9 +145,6 @@ impl RingStatus {
 
 /// The ring status of every node, including spares, by node index. Equal lists share one allocation.
 pub type RingStatuses = Rc<[RingStatus]>;
-
-#[doc(hidden)]
-pub use self::RingStatuses as Places;
 
 /// Size of a ring status on the wire, in bytes: a digest and a short status. Tokens are sent once for each
 /// ring change, and are not counted again.

@@ -15,9 +15,6 @@ pub enum Liveness {
     Dead,
 }
 
-#[doc(hidden)]
-pub use self::Liveness as Standing;
-
 /// A versioned claim that one node is alive, suspected or dead.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rumour {

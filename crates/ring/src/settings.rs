@@ -31,9 +31,6 @@ pub enum ReplicaSelection {
     Drawn,
 }
 
-#[doc(hidden)]
-pub use self::ReplicaSelection as Asked;
-
 /// What a read does about replicas that are behind.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]

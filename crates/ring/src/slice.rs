@@ -74,7 +74,6 @@ impl Slice {
     }
 
     /// Returns the rows that a replica examines. In a scaled table, each simulated row stands for several.
-    #[doc(hidden)]
     pub fn rows_examined(self, keys: &KeySpace) -> u64 {
         (f64::from(self.rows) * self.step(keys).map_or(1.0, |(_, step)| step.weight) + 0.5) as u64
     }

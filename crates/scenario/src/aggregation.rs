@@ -44,7 +44,6 @@ impl Scenario {
     /// Returns the simulated time that the aggregators' tables of time windows must cover. A script runs
     /// beyond `duration_ms`, for its waits and up to a minute of other steps. Its length is rounded up to a
     /// power of two minutes, so that adding a step seldom resizes the tables.
-    #[doc(hidden)]
     pub fn windows_span_ms(&self) -> f64 {
         const MINUTE_MS: f64 = 60_000.0;
         let Some(script) = &self.script else { return self.duration_ms };

@@ -182,7 +182,6 @@ impl Design {
     }
 
     /// Returns the design as a file has it.
-    #[doc(hidden)]
     pub fn drawn(&self) -> &DesignSection {
         &self.drawn
     }
@@ -320,7 +319,6 @@ impl Design {
     }
 
     /// Returns the settings of a part if it is a ring.
-    #[doc(hidden)]
     pub fn ring_at(&self, part: usize) -> Option<&RingSection> {
         match &self.parts[part].content {
             Content::Ring(ring) => Some(ring),
@@ -345,7 +343,6 @@ impl Design {
     }
 
     /// Returns the ring in which the design's counting service keeps its counts, with its part index.
-    #[doc(hidden)]
     pub fn ring_of_counts(&self) -> Option<(usize, &RingSection)> {
         self.rings().find(|_| self.counting.is_some())
     }
@@ -356,7 +353,6 @@ impl Design {
     }
 
     /// Returns whether a part is a ring of replicated counters (G-counter or PN-counter).
-    #[doc(hidden)]
     pub fn keeps_counters(&self, part: usize) -> bool {
         self.ring_at(part)
             .is_some_and(|ring| matches!(ring.versions, VersionsMode::GCounter | VersionsMode::PnCounter))

@@ -500,9 +500,6 @@ impl BoardSection {
 /// A position on the board: x and y from the top left corner.
 pub type BoardPosition = [f64; 2];
 
-#[doc(hidden)]
-pub use self::BoardPosition as Place;
-
 /// A short text note on the board.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]

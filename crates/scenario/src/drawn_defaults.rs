@@ -32,7 +32,6 @@ pub fn written_out(tree: &Value) -> Option<Value> {
 
 impl PartSection {
     /// Returns a part of a kind with the defaults that it has in a drawing. A `name` that equals the `key` is no name.
-    #[doc(hidden)]
     pub fn drawn(kind: Kind, name: &str, key: &str) -> Option<PartSection> {
         let section = if name == key { json!({}) } else { json!({"name": name}) };
         let tree = written_out(&json!({"clusters": [{"design": {"parts": {key: {kind.name(): section}}}}]}))?;

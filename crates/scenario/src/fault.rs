@@ -26,9 +26,6 @@ pub enum AdminOperation {
     Replace,
 }
 
-#[doc(hidden)]
-pub use self::AdminOperation as Undertaking;
-
 impl AdminOperation {
     /// Returns whether the operation targets a ring node rather than a shard.
     pub fn is_of_ring(self) -> bool {
@@ -498,7 +495,6 @@ impl FaultSpec {
     }
 
     /// Returns whether the fault names a zone or a region.
-    #[doc(hidden)]
     pub fn names_places(&self) -> bool {
         self.selectors().iter().any(|nodes| !nodes.zones.is_empty() || !nodes.regions.is_empty())
     }
@@ -508,7 +504,6 @@ impl FaultSpec {
         selectors!(self, iter)
     }
 
-    #[doc(hidden)]
     pub fn selectors_mut(&mut self) -> Vec<&mut Selector> {
         selectors!(self, iter_mut)
     }

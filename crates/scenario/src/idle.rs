@@ -48,7 +48,6 @@ pub fn parse_without_idle(json: &str) -> Result<(Scenario, Vec<Idle>), ScenarioE
 }
 
 /// Returns the workload groups that any users part of any design names.
-#[doc(hidden)]
 pub fn named_groups(tree: &Value) -> BTreeSet<String> {
     let designs = tree["clusters"].as_array().into_iter().flatten();
     let parts = designs.filter_map(|cluster| cluster["design"]["parts"].as_object()).flat_map(Map::values);

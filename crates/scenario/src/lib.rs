@@ -13,12 +13,10 @@
 //!   decides whether an edit changes a run.
 //! - [`file_checker`] validates the other JSON files, such as challenges.
 
-#[doc(hidden)]
 pub mod additions;
 pub mod aggregation;
 #[cfg(not(target_arch = "wasm32"))]
 mod choices;
-mod compat;
 mod cost_schema;
 pub mod design;
 mod design_schema;
@@ -67,7 +65,6 @@ mod switch_groups;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod switches;
 pub mod systems;
-#[doc(hidden)]
 pub mod tables;
 mod traffic_schema;
 pub mod typos;
@@ -78,10 +75,3 @@ pub mod wiring;
 pub use error::ScenarioError;
 pub use parse::parse;
 pub use schema::Scenario;
-
-#[doc(hidden)]
-pub use drawn_defaults as simplest;
-#[doc(hidden)]
-pub use equivalence as alike;
-#[doc(hidden)]
-pub use typos as slip;

@@ -101,5 +101,4 @@ pub const SELECTED_MAX: usize = 512;
 pub const FAN_OUT_MAX: u32 = 1_000;
 
 /// The default number of clients in a workload.
-#[doc(hidden)]
 pub const CLIENTS_USUAL: u32 = 12;

@@ -75,9 +75,6 @@ pub struct NodeSlot {
     pub post: NodeRole,
 }
 
-#[doc(hidden)]
-pub use self::NodeSlot as Seat;
-
 impl NodeSlot {
     pub fn role(self) -> &'static str {
         self.post.role()
@@ -122,9 +119,6 @@ pub enum NodeRole {
     /// role.
     Node(Kind, u32),
 }
-
-#[doc(hidden)]
-pub use self::NodeRole as Post;
 
 impl NodeRole {
     /// Returns the node's name without its part's prefix, such as `mysql-1-2`. The name is unique within the

@@ -8,7 +8,6 @@ use crate::script::{Label, Player, Script};
 impl Script {
     /// Assigns a client node to each client of the script. A client named after a users part gets that part's
     /// first node. The other clients get the remaining nodes in order.
-    #[doc(hidden)]
     pub fn players(&self, design: &Design, workload: &WorkloadSection) -> Vec<Player<'_>> {
         let parts: Vec<(usize, Vec<u32>)> =
             design.parts_of(Kind::Users).zip(design.clients(workload)).collect();

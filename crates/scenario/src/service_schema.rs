@@ -233,7 +233,6 @@ pub enum TriggerMode {
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum WorkersTask {
     /// Workers pass each event on to every part that they are wired to.
     #[setting(choice = "pass events on")]

@@ -311,11 +311,6 @@ impl SqlSection {
         if self.has_tablets() { self.replicas + 1 } else { self.shard_proxies }
     }
 
-    /// Returns whether the redo log and the binlog are both flushed before a commit is acknowledged.
-    pub fn syncs_every_commit(&self) -> bool {
-        self.redo_log_sync == LogSyncPolicy::EveryWrite && self.binlog_sync == LogSyncPolicy::EveryWrite
-    }
-
     pub fn has_raft(&self) -> bool {
         self.replication == ReplicationMode::Raft
     }

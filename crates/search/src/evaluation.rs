@@ -16,9 +16,10 @@ use faultline_quantity::Unit;
 use faultline_report::promises::{PromiseStatus, answered_percent};
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
+use faultline_session::advice::against_failures;
 use faultline_session::explanation::Names;
 use faultline_session::measured::measure;
-use faultline_session::root_cause_words::{advice, describe};
+use faultline_session::root_cause_words::describe;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
@@ -119,7 +120,7 @@ fn failure_cause(promise: Promise, run: &ClusterRun) -> String {
         text!(
             "search.remedy.in-the-way",
             cause = describe(run, &blamed.cause),
-            advice = Names::of(run).put_into(&advice(run, &blamed.cause))
+            advice = Names::of(run).put_into(&against_failures(run, &blamed.cause))
         )
     });
     cause.unwrap_or_default().replace("**", "")

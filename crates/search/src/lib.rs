@@ -36,19 +36,8 @@ pub use faultline_report::promises::PromiseStatus;
 pub use finding::{Break, Finding};
 pub use request::{Attack, SCHEDULES, SCHEDULES_MAX, SearchError, SearchRequest, likely_promise};
 pub use rig::judge;
-#[doc(hidden)]
-pub use setup as stage;
 pub use single_faults::{Pass, SingleFaults};
 pub use state_machine::{Search, SerialSearch, find};
 
 /// A fault schedule: faults with their times, ordered by start.
 pub type Schedule = Vec<faultline_scenario::fault::ScheduledFault>;
-
-#[doc(hidden)]
-pub use self::PromiseStatus as Standing;
-#[doc(hidden)]
-pub use self::SearchError as QuestError;
-#[doc(hidden)]
-pub use self::SearchRequest as Quest;
-#[doc(hidden)]
-pub use self::SerialSearch as Alone;

@@ -72,7 +72,6 @@ impl SearchSetup {
     }
 
     /// Returns the scenario that runs `faults` during the planned operations.
-    #[doc(hidden)]
     pub fn scenario_with(&self, faults: &Schedule) -> Scenario {
         Scenario { faults: self.with_operations(faults), ..self.scenario.clone() }
     }

@@ -60,7 +60,6 @@ pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
 
 /// Returns the fixes for each cause by which a finished run can have broken a promise, the worst cause first. The last
 /// list has those that help to keep the promise in general.
-#[doc(hidden)]
 pub fn cures(
     setup: &SearchSetup,
     session: &Session,
@@ -83,7 +82,6 @@ pub fn cures(
 }
 
 /// Describes what differs between two designs, with the keys and the field names of a scenario file.
-#[doc(hidden)]
 pub fn difference(before: &Design, after: &Design) -> String {
     fn settings(path: &str, old: &Value, new: &Value, found: &mut Vec<String>) {
         match (old, new) {

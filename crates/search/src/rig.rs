@@ -111,7 +111,6 @@ impl Rig {
     }
 
     /// Returns the schedules of the single-fault pass, as a search with the same request tries them.
-    #[doc(hidden)]
     pub fn single_faults(&mut self) -> Vec<Schedule> {
         let script = FaultSchedule::new(&self.setup.with_operations(&Vec::new()), &[]);
         let mut state = self.calm_until(SimTime::ZERO, &script);

@@ -63,9 +63,6 @@ pub struct SearchSetup {
     pub aftermath_ms: Option<f64>,
 }
 
-#[doc(hidden)]
-pub use self::SearchSetup as Stage;
-
 impl SearchSetup {
     pub fn new(request: &SearchRequest) -> Result<SearchSetup, SearchError> {
         let (promise, mut model) = (request.promise, request.faults.clone());

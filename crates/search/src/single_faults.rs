@@ -36,7 +36,6 @@ const CLOCK_OFFSETS: [f64; 2] = [1.0, 0.0];
 /// [`SearchRequest::schedules`](crate::SearchRequest::schedules) includes that pass.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Pass {
     /// The schedule limit includes the single-fault pass, and can cut it short.
     #[default]
@@ -49,7 +48,6 @@ pub enum Pass {
 
 /// What a fault search covered in its initial phase, which tries one fault at a time.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct SingleFaults {
     /// Number of single-fault schedules planned.
     pub planned: u32,

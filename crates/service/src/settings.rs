@@ -116,7 +116,6 @@ pub enum Trigger {
 
 /// The source from which workers read their events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[non_exhaustive]
 pub enum Intake {
     /// A log that the view-counting service's collectors write to. Each event names its counter shard.
     Collectors,

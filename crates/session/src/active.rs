@@ -29,9 +29,6 @@ pub struct BegunFault {
     counts_before: Vec<Counts>,
     /// Each cluster's headline metrics just before the fault began.
     pub(super) answers_before: Vec<Answers>,
-    /// If the fault is an administrative operation, such as a shard split: its kind and its shard or node.
-    /// `over` has its end time and impact in each cluster.
-    operation: Option<(AdminOperation, u16)>,
     over: Vec<Option<(SimTime, FaultTouch)>>,
     /// Whether the fault is a switchover that some cluster carries out. It ends by itself, and not when it is
     /// lifted.
@@ -68,7 +65,6 @@ impl BegunFault {
                 .iter_mut()
                 .map(|cluster| cluster.is_here().then(|| begin_in(cluster, fault)))
                 .collect(),
-            operation: fault.fault.operation(),
             over: clusters.iter().map(|cluster| never_begins(cluster, &fault.fault)).collect(),
             is_switchover: is_switchover(&fault.fault)
                 && clusters.iter().any(|cluster| never_begins(cluster, &fault.fault).is_none()),
@@ -123,21 +119,6 @@ impl BegunFault {
             own.map(|operation| Some((operation.ended?, operation.counts_at_end))).collect();
         if let Some((at, counts)) = ends.into_iter().flatten().max_by_key(|(at, _)| *at) {
             self.end_in(cluster, at, self.damage_until(cluster, at, counts));
-        }
-    }
-
-    /// Records that an operator's procedure has finished in one cluster. The fault ends when it has finished
-    /// in all clusters.
-    pub fn operation_is_over(
-        &mut self,
-        cluster: usize,
-        over: (AdminOperation, u16),
-        at: SimTime,
-        errors: u64,
-    ) {
-        if self.operation == Some(over) {
-            let operations = errors - self.counts_before[cluster].errors();
-            self.end_in(cluster, at, FaultTouch { operations, ..FaultTouch::default() });
         }
     }
 

@@ -98,8 +98,6 @@ pub struct Driver {
     sent: SentToPage,
     /// Whether explanations accompany each frame.
     pub(super) explains: bool,
-    /// Whether they travel as tagged bytes, for programs that use the deprecated [`Driver::with_explanations`].
-    pub(super) tags_explanations: bool,
     /// The explanations of the latest frame, until [`responses`](crate::messages::responses) takes them.
     pub(super) unsent_explanations: Option<Vec<Explanation>>,
     /// The key that the user has typed. Empty for the run's popular key.
@@ -136,7 +134,6 @@ impl Driver {
     }
 
     /// Creates a driver that only plays, until it [gets](Self::set_extensions) the rest.
-    #[doc(hidden)]
     pub fn without_extensions(read_traffic: TrafficReader) -> Driver {
         Driver {
             read_traffic,
@@ -161,7 +158,6 @@ impl Driver {
             speed_meter: SpeedMeter::default(),
             sent: SentToPage::default(),
             explains: false,
-            tags_explanations: false,
             unsent_explanations: None,
             typed_key: String::new(),
             unsent_keys: None,

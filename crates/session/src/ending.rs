@@ -28,9 +28,6 @@ pub struct DesignResult {
     pub cells: [String; 4],
 }
 
-#[doc(hidden)]
-pub use self::DesignResult as Came;
-
 /// Advice for each kind of wrong data in a run. A field is `None` if that kind did not occur.
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize)]
 pub struct Remedies {

@@ -238,7 +238,6 @@ pub fn ending_of(session: &Session) -> Ending {
 
 /// Like [`ending_of`], for a view that shows the explanations beside it. It does not repeat their causes, and it calls
 /// nodes by their titles.
-#[doc(hidden)]
 pub fn ending_beside_explanations(session: &Session) -> Ending {
     let without_cause = |run: &ClusterRun| {
         let (mut figures, names) = (figures(session, run), Names::of(run));

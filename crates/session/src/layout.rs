@@ -1,10 +1,5 @@
 //! Builds the static description of a run, which the page receives once.
 
-mod compat;
-
-#[allow(deprecated)]
-pub use compat::{all_arcs, labels};
-
 use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 use super::run::Session;
 use super::titles::assign_titles;

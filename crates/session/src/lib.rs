@@ -16,48 +16,39 @@
 
 pub mod active;
 mod activity_words;
-mod advice;
+pub mod advice;
 pub mod answers;
 pub mod behaviour;
 pub mod bill;
 pub mod checkpoints;
 pub mod command;
-mod compat;
 pub mod conditions;
 pub mod copy_figures;
 pub mod driver;
 pub mod ending;
 mod evidence;
-#[doc(hidden)]
 pub mod explanation;
-#[doc(hidden)]
-pub mod extras;
 mod fact_words;
 pub mod following;
 pub mod frame;
 pub mod frames;
 mod front_words;
-#[doc(hidden)]
-pub mod headlines;
 pub mod inspector;
 pub mod lanes;
 pub mod layout;
 pub mod link;
 pub mod lookback;
-#[doc(hidden)]
 pub mod loss_words;
 pub mod measured;
 pub mod messages;
 mod naming;
 pub mod narrator;
-#[doc(hidden)]
 pub mod operation_words;
 pub mod packed;
 pub mod protocol;
 pub mod question;
 pub mod redraw;
 pub mod replay;
-#[doc(hidden)]
 pub mod request_figures;
 pub mod root_cause_words;
 pub mod run;
@@ -68,11 +59,8 @@ pub mod sql_words;
 pub mod state;
 pub mod story;
 pub mod titles;
-#[doc(hidden)]
 pub mod trace_view;
-#[doc(hidden)]
 pub mod trace_words;
-#[doc(hidden)]
 pub mod tracing;
 mod transaction_figures;
 pub mod transaction_words;
@@ -80,8 +68,4 @@ mod view_figures;
 pub mod warnings;
 
 pub use run::Session;
-#[doc(hidden)]
-pub use schedule as script;
-#[doc(hidden)]
-pub use warnings as unknown_names;
 mod wire_words;

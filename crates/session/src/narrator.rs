@@ -31,8 +31,6 @@ use faultline_texts::text;
 use faultline_workload::client_event::Completed;
 use faultline_workload::operation::ServedBy;
 
-mod compat;
-
 /// Maximum number of nodes that one sentence names.
 const NAMED_MAX: usize = 4;
 
@@ -124,7 +122,6 @@ impl Narrator {
                 let text = text!("said.deposed_writes", store, count = whole(*writes));
                 ((Some(Topic::LateWrites), Severity::Violation, text), None)
             }
-            _ => return None,
         };
         let (topic, severity, text) = sentence;
         Some(PendingLine { at: event.at, cluster: Some(cluster), topic, severity, text, evidence })
@@ -316,8 +313,6 @@ impl Narrator {
                 let text = loss_words::narrate(run, loss, *so_far);
                 return Some((Some(Topic::Lost(loss.cause)), Severity::Violation, text));
             }
-            #[allow(deprecated)]
-            Notable::Gone { .. } | Notable::Wiped { .. } => return None,
             Notable::Failing { outage, errors, cause } => {
                 let text = text!(
                     "said.failing",

@@ -237,9 +237,6 @@ pub struct RunStatus {
     pub is_over: bool,
 }
 
-#[doc(hidden)]
-pub use self::RunStatus as Standing;
-
 /// Serializes commands as JSON inside postcard messages. Share links already need the JSON code, and a second
 /// copy for postcard would enlarge the download.
 pub(super) mod as_json {

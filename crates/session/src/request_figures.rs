@@ -6,7 +6,6 @@ use serde_json::Value;
 
 /// The named requests of one design.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct DesignRequests {
     pub cluster: u8,
     pub requests: Vec<RequestFigures>,
@@ -15,7 +14,6 @@ pub struct DesignRequests {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct RequestFigures {
     pub name: String,
     pub requests: u64,

@@ -1,6 +1,5 @@
 //! Describes the root cause of failures in words.
 
-pub use super::advice::against_failures as advice;
 use super::explanation::{Names, sentence};
 use faultline_cluster::root_cause::RootCause;
 use faultline_cluster::run::ClusterRun;

@@ -29,9 +29,6 @@ pub struct FaultSchedule {
     acts: Vec<(SimTime, Act)>,
 }
 
-#[doc(hidden)]
-pub use self::FaultSchedule as Script;
-
 impl FaultSchedule {
     /// Builds a schedule from the scenario's faults, followed by the user's commands in their given order.
     pub fn new(schedule: &[ScheduledFault], commands: &[LoggedCommand]) -> FaultSchedule {

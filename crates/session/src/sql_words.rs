@@ -4,10 +4,9 @@ use super::frame::Severity;
 use super::naming::{key_among_several, name};
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::status::RaftStatus;
-use faultline_raft::{Election, Raft, Role};
+use faultline_raft::{Election, Role};
 use faultline_sql::event::SqlEvent;
 use faultline_sql::shard_map::KeyRange;
-use faultline_sql::tables::Tables;
 use faultline_texts::text;
 
 /// The shards of one database, with the key ranges that they had at the time of an event.
@@ -193,13 +192,7 @@ pub(super) fn narrate(shards: Shards, event: &SqlEvent, was_primary: bool) -> Op
     })
 }
 
-/// Returns a short status of a Raft server, with its role and its term.
-pub fn raft_state(raft: &Raft<Tables>) -> String {
-    raft_words(RaftStatus::of(raft))
-}
-
 /// Formats a Raft server's status, with its role and its term.
-#[doc(hidden)]
 pub fn raft_words(raft: RaftStatus) -> String {
     let term = raft.term;
     match raft.role {

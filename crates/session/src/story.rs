@@ -27,8 +27,6 @@ pub enum Topic {
     LateWrites,
     OvertakenWrites,
     UpdatesLost,
-    #[deprecated = "lines have `Topic::Lost`"]
-    WritesGone,
     Anomalies,
     Total,
     EffectsRepeated,
@@ -80,9 +78,6 @@ pub struct PendingLine {
     /// The evidence that shows why the reported event happened, if there is any.
     pub evidence: Option<Evidence>,
 }
-
-#[doc(hidden)]
-pub use self::PendingLine as Told;
 
 /// A narration line, with its topic and the number of times that its event occurred.
 #[derive(Clone, Debug)]

@@ -59,7 +59,6 @@ pub(super) fn node_title(part: &str, caption: &str, is_only_store: bool) -> Stri
     }
 }
 
-#[doc(hidden)]
 pub fn capitalised(text: &str) -> String {
     let mut letters = text.chars();
     letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
@@ -225,11 +224,6 @@ impl Titles {
             (previous, previous_end) = (title, result.len());
         }
         result
-    }
-
-    /// Returns the first node name that occurs in a text.
-    pub fn first_in<'t>(&self, text: &'t str) -> Option<&'t str> {
-        words(text).find(|word| self.0.contains_key(*word))
     }
 }
 

@@ -10,9 +10,6 @@ use faultline_trace::{Request, Span};
 use faultline_workload::operation::OperationId;
 use serde::{Deserialize, Serialize};
 
-#[allow(deprecated)]
-pub use crate::compat::{is_about_traces, is_preparation, prepare};
-
 /// Maximum number of rows for the messages that the answer did not wait for.
 const OTHERS_MAX: usize = 24;
 
@@ -27,7 +24,6 @@ pub struct TraceQuestion {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct TraceAnswer {
     pub question: TraceQuestion,
     /// The example, the write before an old read, and a healthy request if a fault came first. Empty if the run has no such example.
@@ -35,7 +31,6 @@ pub struct TraceAnswer {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Waterfall {
     pub heading: String,
     pub summary: String,
@@ -49,7 +44,6 @@ pub struct Waterfall {
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Row {
     /// The number of callers of the node.
     pub depth: u8,

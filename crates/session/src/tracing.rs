@@ -21,7 +21,6 @@ const WITNESSES_TRIED: usize = 4;
 
 /// The reason why a request is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Example {
     /// The successful read or write with the median latency.
     Typical,

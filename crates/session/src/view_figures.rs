@@ -13,7 +13,6 @@ use serde::{Deserialize, Serialize};
 /// The counts of lost, waiting and twice counted video views ([`ViewOutcome`]), with an explanation and
 /// advice.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct ViewFigures {
     pub lost: u64,
     /// Number of further video views that may or may not be lost.
@@ -96,7 +95,6 @@ pub(crate) fn narrate(run: &ClusterRun, finding: ViewFinding) -> Option<(Option<
             let text = text!("said.views.waiting", views = whole(views), why = waits_for(run, obstacle));
             (Some(Topic::ViewsWaiting), Severity::Warning, text)
         }
-        _ => return None,
     })
 }
 

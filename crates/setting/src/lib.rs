@@ -62,6 +62,3 @@ pub trait Ranged {
     #[cfg(not(target_arch = "wasm32"))]
     fn described() -> Type;
 }
-
-#[doc(hidden)]
-pub use self::OutOfRange as Outside;

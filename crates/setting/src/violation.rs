@@ -7,7 +7,6 @@ use std::fmt;
 
 /// The way in which a value is invalid. `Display` words it to follow the field's path.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Violation {
     Number {
         value: f64,

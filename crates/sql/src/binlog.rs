@@ -90,9 +90,6 @@ pub enum CommitStep {
     AbortPrepared,
 }
 
-#[doc(hidden)]
-pub use self::CommitStep as Stage;
-
 impl CommitStep {
     /// Returns whether this step makes the transaction's rows visible.
     pub fn commits(self) -> bool {

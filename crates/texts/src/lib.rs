@@ -21,7 +21,6 @@ pub use faultline_texts_core::{
     MARKS, TAG, Translation, choice, content, filled, in_english, language, localised, name, number, plain,
     quote_english, said, separator, split_english, stamp, title_separator, translate, with_readable_error,
 };
-#[doc(hidden)]
 pub use faultline_texts_core::{lookup, value};
 
 include!(concat!(env!("OUT_DIR"), "/english.rs"));

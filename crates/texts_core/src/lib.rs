@@ -36,7 +36,6 @@ macro_rules! text {
 }
 
 /// Expands [`text!`], given the English text of its key.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! lookup {
     ($english:expr, $key:tt) => {
@@ -53,7 +52,6 @@ macro_rules! lookup {
 }
 
 /// Expands an argument of [`text!`] to its value: `name`, or the expression in `name = value`.
-#[doc(hidden)]
 #[macro_export]
 macro_rules! value {
     ($name:ident) => {

@@ -20,7 +20,6 @@ const REQUESTS_MAX: usize = 2_000_000;
 
 /// A completed user request. A program or a multi-step request counts as one request.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Request {
     pub id: OperationId,
     pub kind: OperationKind,

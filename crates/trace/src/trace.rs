@@ -8,7 +8,6 @@ use faultline_engine::{NodeId, SimDuration, SimTime};
 
 /// What a request spends time on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Activity {
     Network,
     /// A partition or packet loss delays a message.
@@ -30,7 +29,6 @@ pub enum Activity {
 
 /// An interval that a request spends on one activity.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Span {
     /// The node at which the time is spent. For a message, its sender.
     pub node: NodeId,
@@ -57,7 +55,6 @@ impl Span {
 
 /// The time from a call's arrival at a node until its answer leaves. The first visit is the client's.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Visit {
     pub node: NodeId,
     /// The index of the caller's visit. `None` for the client's visit.
@@ -69,7 +66,6 @@ pub struct Visit {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Trace {
     pub request: Request,
     /// The critical path: what the answer waited for, in order and without gaps.

@@ -56,18 +56,15 @@ impl Kinds {
     }
 
     /// Adds a design's tables, with the kind of data of each.
-    #[doc(hidden)]
     pub fn with_tables(self, catalog: &Arc<Catalog>, kinds: Vec<usize>) -> Kinds {
         Kinds { tables: Some((Arc::clone(catalog), kinds)), ..self }
     }
 
     /// Takes the tables of another mapping.
-    #[doc(hidden)]
     pub fn with_tables_of(self, other: &Kinds) -> Kinds {
         Kinds { tables: other.tables.clone(), ..self }
     }
 
-    #[doc(hidden)]
     #[inline]
     pub fn catalog(&self) -> Option<&Catalog> {
         self.tables.as_ref().map(|(catalog, _)| &**catalog)
@@ -80,7 +77,6 @@ impl Kinds {
     }
 
     /// Returns the number of kinds of data, which is at least 1.
-    #[doc(hidden)]
     #[inline]
     pub fn count(&self) -> usize {
         self.ends.len() + 1

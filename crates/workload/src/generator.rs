@@ -12,7 +12,7 @@ use super::program::Draw;
 use super::recorded::Recording;
 use super::shape::Shape;
 use super::statements::{Expansion, expand};
-use super::steps::{RequestKinds, Steps};
+use super::steps::RequestKinds;
 use super::zipf::Zipf;
 use faultline_engine::random::mix;
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
@@ -195,12 +195,6 @@ impl Generator {
                 recording.operations.get(self.cursor).map(|next| SimTime(next.at_ns))
             }
         }
-    }
-
-    /// Generates the next multi-step request, with consecutive ids from `id`. Returns `None` if the workload
-    /// defines no kinds of requests.
-    pub fn next_steps(&mut self, id: OperationId, hot_share: f64) -> Option<Steps> {
-        self.next_named(id, hot_share).map(|(_, expansion)| expansion.steps)
     }
 
     /// Like [`next_steps`](Self::next_steps), with the request's index among the named ones.

@@ -5,8 +5,6 @@
 
 mod inspection;
 
-#[doc(hidden)]
-pub use inspection::Keeping;
 pub use inspection::{Bookmark, Holding, Inspection, StorageState, Value, Version};
 
 use crate::operation::{KeyId, Operand, OperationKind, Request, Versioned};
@@ -38,7 +36,6 @@ impl<D> Medium<'_, D> {
 
 /// The form in which a node or message holds a write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Custody {
     /// The write is the current row in a store's table.
     Table,

@@ -98,7 +98,6 @@ impl KeySpace {
     }
 
     /// Returns this key space extended by the rows of a design's tables.
-    #[doc(hidden)]
     pub fn with_catalog(&self, catalog: &Arc<Catalog>) -> KeySpace {
         let (mut prefixes, mut tokens) = (self.prefixes.to_vec(), self.tokens.to_vec());
         for placement in catalog.placements() {
@@ -110,13 +109,11 @@ impl KeySpace {
         KeySpace { catalog: Some(Arc::clone(catalog)), prefixes, tokens, order, ranks, ..self.clone() }
     }
 
-    #[doc(hidden)]
     #[inline]
     pub fn catalog(&self) -> Option<&Catalog> {
         self.catalog.as_deref()
     }
 
-    #[doc(hidden)]
     pub fn shared_catalog(&self) -> Option<Arc<Catalog>> {
         self.catalog.clone()
     }

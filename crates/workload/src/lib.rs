@@ -20,10 +20,8 @@ pub mod program;
 pub mod recorded;
 mod region_health;
 pub mod route;
-#[doc(hidden)]
 pub mod sampling;
 pub mod shape;
-#[doc(hidden)]
 pub mod statements;
 pub mod steps;
 pub mod sums;

@@ -164,7 +164,6 @@ impl Route {
 
     /// Returns whether an open request to an endpoint can be at `node`, which serves the address now or did before it
     /// last moved.
-    #[doc(hidden)]
     pub fn can_be_at(&self, endpoint: u16, node: NodeId) -> bool {
         self.node(endpoint) == node
             || self.moved.iter().any(|moved| moved.endpoint == endpoint && moved.previous == node)

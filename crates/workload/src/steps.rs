@@ -113,7 +113,6 @@ impl RequestKinds {
     }
 
     /// Sets each kind's index among all named requests, for a mix that has only some of them.
-    #[doc(hidden)]
     pub fn numbered(self, numbers: Vec<u8>) -> RequestKinds {
         RequestKinds { numbers, ..self }
     }

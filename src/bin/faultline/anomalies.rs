@@ -2,7 +2,7 @@
 
 use super::error::CommandError;
 use super::output;
-use faultline::by_hand::anomalies::{Anomaly, ENGINES, levels, table};
+use faultline_by_hand::anomalies::{Anomaly, ENGINES, levels, table};
 use serde_json::json;
 use std::fmt::Write;
 use std::process::ExitCode;

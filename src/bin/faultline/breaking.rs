@@ -6,18 +6,18 @@ use super::journal::Journal;
 use super::right_size::cluster_of;
 use super::{exit_code, jobs_parser, output};
 use clap::{Args, value_parser};
-use faultline::report::verdict::Verdict;
-use faultline::scenario::Scenario;
-use faultline::scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
-use faultline::scenario::parse::read_file;
-use faultline::scenario::promise::Promise;
-use faultline::search::remedies::{Weighed, remedies, worth_a_second};
-use faultline::search::rig::{Done, Job, Rig};
-use faultline::search::{
+use faultline_report::verdict::Verdict;
+use faultline_scenario::Scenario;
+use faultline_scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
+use faultline_scenario::parse::read_file;
+use faultline_scenario::promise::Promise;
+use faultline_search::remedies::{Weighed, remedies, worth_a_second};
+use faultline_search::rig::{Done, Job, Rig};
+use faultline_search::{
     Break, Finding, Pass, SCHEDULES, SCHEDULES_MAX, Search, SearchError, SearchRequest, likely_promise,
     threads,
 };
-use faultline::sweep::pool::in_order;
+use faultline_sweep::pool::in_order;
 use serde_json::json;
 use std::fmt::Write;
 use std::fs;

@@ -4,13 +4,13 @@ use super::error::CommandError;
 use super::input;
 use super::{HistoryOptions, UNKNOWN, VIOLATED, print};
 use clap::ValueEnum;
-use faultline::check::assumptions::Assumptions;
-use faultline::check::dependencies::Level;
-use faultline::check::elle::{IsolationCheck, Workload};
-use faultline::check::import::{self, Format};
-use faultline::check::linearizability::search::Limits;
-use faultline::check::linearizability::{HistoryVerdict, Object};
-use faultline::report::history_check::{CheckError, HistoryCheck, text};
+use faultline_check::assumptions::Assumptions;
+use faultline_check::dependencies::Level;
+use faultline_check::elle::{IsolationCheck, Workload};
+use faultline_check::import::{self, Format};
+use faultline_check::linearizability::search::Limits;
+use faultline_check::linearizability::{HistoryVerdict, Object};
+use faultline_report::history_check::{CheckError, HistoryCheck, text};
 use std::process::ExitCode;
 
 /// The data model against which a history is checked.

@@ -65,13 +65,13 @@ mod walkthrough;
 
 use clap::builder::TypedValueParser;
 use clap::{Args, Parser, Subcommand};
-use faultline::check::linearizability::search::Limits;
-use faultline::report::verdict::Verdict;
-use faultline::scenario::schema::PriceOverride;
-use faultline::search::shrink as smaller;
-use faultline::sweep::limits::JOBS_MAX;
-use faultline::sweep::plan::{Seeds, Slice};
-use faultline::sweep::right_size as cheapest;
+use faultline_check::linearizability::search::Limits;
+use faultline_report::verdict::Verdict;
+use faultline_scenario::schema::PriceOverride;
+use faultline_search::shrink as smaller;
+use faultline_sweep::limits::JOBS_MAX;
+use faultline_sweep::plan::{Seeds, Slice};
+use faultline_sweep::right_size as cheapest;
 use output::print;
 use std::path::PathBuf;
 use std::process::ExitCode;
@@ -260,7 +260,7 @@ struct HistoryOptions {
     /// For list-append and rw-register: the level by Elle's name, such as read-committed, snapshot-isolation,
     /// repeatable-read or strict-serializable. Without it, serializable.
     #[arg(long, value_name = "LEVEL", alias = "consistency-models")]
-    isolation: Option<faultline::check::dependencies::Level>,
+    isolation: Option<faultline_check::dependencies::Level>,
     /// The file format of the history.
     #[arg(long, value_enum, value_name = "FORMAT", default_value = "auto")]
     format: check::FileFormat,
@@ -418,7 +418,7 @@ struct Traffic {
     time_scale: f64,
     /// The parts of an address that make two requests the same key: some of host, path and query.
     #[arg(long, value_name = "PARTS", requires = "workload", default_value = "host,path")]
-    key: faultline::workload::recorded::KeyParts,
+    key: faultline_workload::recorded::KeyParts,
 }
 
 /// Parses an `ITEM=USD` price override. The scenario's validation checks the item and the range.

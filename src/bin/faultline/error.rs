@@ -1,12 +1,12 @@
 //! The command line's error type. Each message says what was wrong, and what would be right.
 
-use faultline::learn::mistake::Mistake;
-use faultline::report::history_check::CheckError;
-use faultline::scenario::ScenarioError;
-use faultline::scenario::error::UnknownName;
-use faultline::session::link::LinkError;
-use faultline::sweep::plan::PlanError;
-use faultline::workload::recorded::RecordingError;
+use faultline_learn::mistake::Mistake;
+use faultline_report::history_check::CheckError;
+use faultline_scenario::ScenarioError;
+use faultline_scenario::error::UnknownName;
+use faultline_session::link::LinkError;
+use faultline_sweep::plan::PlanError;
+use faultline_workload::recorded::RecordingError;
 use std::io;
 use std::path::PathBuf;
 use thiserror::Error;
@@ -35,7 +35,7 @@ pub enum CommandError {
     #[error("{}: {error}", path.display())]
     Scenario { path: PathBuf, error: ScenarioError },
     #[error("{}: {error}", path.display())]
-    Compose { path: PathBuf, error: faultline::compose::ImportError },
+    Compose { path: PathBuf, error: faultline_compose::ImportError },
     #[error("{file}: this is a Docker Compose file; make a scenario of it first: faultline import {file}", file = path.display())]
     NotImported { path: PathBuf },
     #[error("nothing on this board runs yet: {why}")]
@@ -45,7 +45,7 @@ pub enum CommandError {
     #[error("{}: {}", path.display(), error.about("the saved run"))]
     Saved { path: PathBuf, error: LinkError },
     #[error("{0}")]
-    Search(#[from] faultline::search::SearchError),
+    Search(#[from] faultline_search::SearchError),
     #[error("{error}")]
     Options { error: ScenarioError },
     #[error("{}: {error}", path.display())]

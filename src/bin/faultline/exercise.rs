@@ -4,11 +4,11 @@ use super::error::CommandError;
 use super::listing::ListOptions;
 use super::output::{print, print_json};
 use clap::{Args, Subcommand};
-use faultline::learn::lessons;
-use faultline::learn::practice::Draw;
-use faultline::scenario::error::UnknownName;
 use faultline_exercise::answer::Input;
 use faultline_exercise::{Exercise, Field, KINDS, Kind, Level};
+use faultline_learn::lessons;
+use faultline_learn::practice::Draw;
+use faultline_scenario::error::UnknownName;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

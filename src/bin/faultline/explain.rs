@@ -4,16 +4,16 @@
 use super::error::CommandError;
 use super::input;
 use super::{ExplainOptions, output};
-use faultline::engine::SimTime;
-use faultline::report::broken_promise::{
+use faultline_engine::SimTime;
+use faultline_report::broken_promise::{
     BrokenPromise, clusters, first_broken, first_failures, look_at_failures,
 };
-use faultline::report::promises::is_shown_by;
-use faultline::report::space_time::of_run;
-use faultline::report::space_time::svg;
-use faultline::session::Session;
-use faultline::session::lookback::{Stretch, Wanted};
-use faultline::session::state::Mark;
+use faultline_report::promises::is_shown_by;
+use faultline_report::space_time::of_run;
+use faultline_report::space_time::svg;
+use faultline_session::Session;
+use faultline_session::lookback::{Stretch, Wanted};
+use faultline_session::state::Mark;
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::process::ExitCode;

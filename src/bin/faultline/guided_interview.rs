@@ -2,9 +2,9 @@
 
 use super::error::CommandError;
 use super::output::{print, print_json};
-use faultline::interview::guided::check::{Checked, check, check_runs, strong, walked};
-use faultline::interview::guided::scorecard::Scorecard;
-use faultline::report::outcome::outcome;
+use faultline_guided::check::{Checked, check, check_runs, strong, walked};
+use faultline_guided::scorecard::Scorecard;
+use faultline_report::outcome::outcome;
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -3,8 +3,8 @@
 use super::error::CommandError;
 use super::{input, output};
 use clap::Args;
-use faultline::compose::{self, Imported};
-use faultline::texts::text;
+use faultline_compose::{self as compose, Imported};
+use faultline_texts::text;
 use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -5,11 +5,11 @@
 
 use super::error::CommandError;
 use super::sweep::progress;
-use faultline::search::descent::fingerprint;
-use faultline::search::rig::{Done, Job, Tried};
-use faultline::search::threads::Follower;
-use faultline::search::{Pass, Search, SearchRequest};
-use faultline::session::behaviour::BEHAVIOUR;
+use faultline_search::descent::fingerprint;
+use faultline_search::rig::{Done, Job, Tried};
+use faultline_search::threads::Follower;
+use faultline_search::{Pass, Search, SearchRequest};
+use faultline_session::behaviour::BEHAVIOUR;
 use indicatif::ProgressBar;
 use std::collections::BTreeMap;
 use std::fs::File;

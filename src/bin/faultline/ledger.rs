@@ -3,9 +3,9 @@
 use super::error::CommandError;
 use super::input;
 use super::{LedgerOptions, VIOLATED, output};
-use faultline::check::split::WriteOutcome;
-use faultline::report::csv::line;
-use faultline::report::cut_ledger::{self, COLUMNS, CutLedger, healed_cuts};
+use faultline_check::split::WriteOutcome;
+use faultline_report::csv::line;
+use faultline_report::cut_ledger::{self, COLUMNS, CutLedger, healed_cuts};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::process::ExitCode;

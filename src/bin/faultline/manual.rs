@@ -8,7 +8,7 @@ use clap::{Arg, Command, CommandFactory, ValueHint};
 use clap_complete::Shell;
 use clap_mangen::Man;
 use clap_mangen::roff::{Roff, roman};
-use faultline::scenario::presets::PRESETS;
+use faultline_content::presets::PRESETS;
 use std::io;
 use std::path::Path;
 use std::process::ExitCode;

@@ -2,9 +2,9 @@
 //!
 //! A part is a service, and a node an instance of it. Each visit to a node is a span, with a child for each activity.
 
-use faultline::engine::{NodeId, SimTime};
-use faultline::session::titles::part_title;
-use faultline::session::trace_words::{Traced, request_name};
+use faultline_engine::{NodeId, SimTime};
+use faultline_session::titles::part_title;
+use faultline_session::trace_words::{Traced, request_name};
 use faultline_trace::{Span, Visit};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;

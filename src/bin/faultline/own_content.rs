@@ -3,12 +3,12 @@
 use super::error::CommandError;
 use super::site::Files;
 use super::{input, lab, pack, plan};
-use faultline::learn::files::name_of;
-use faultline::learn::lab::is_lab;
-use faultline::learn::lesson::LESSON_BYTES_MAX;
-use faultline::learn::review::Entry;
-use faultline::learn::scorm;
-use faultline::scenario::document::parse_tree;
+use faultline_learn::files::name_of;
+use faultline_learn::lab::is_lab;
+use faultline_learn::lesson::LESSON_BYTES_MAX;
+use faultline_learn::review::Entry;
+use faultline_learn::scorm;
+use faultline_scenario::document::parse_tree;
 use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 

@@ -2,10 +2,10 @@
 
 use super::error::CommandError;
 use super::input;
-use faultline::interview::question::is_guided;
-use faultline::interview::question_file::QuestionFile;
-use faultline::scenario::ScenarioError;
-use faultline::scenario::error::UnknownName;
+use faultline_interview::question::is_guided;
+use faultline_interview::question_file::QuestionFile;
+use faultline_scenario::ScenarioError;
+use faultline_scenario::error::UnknownName;
 use serde_json::Value;
 use std::path::Path;
 

@@ -4,18 +4,18 @@ use super::error::CommandError;
 use super::input;
 use super::output::{self, Sink};
 use super::{DURATION_MS_MAX, RunOptions, exit_code, print};
-use faultline::check::history::HISTORY_MAX;
-use faultline::engine::SimTime;
-use faultline::report::run_report::{RecordingReport, RunReport, hash_digits};
-use faultline::report::verdict::Verdict;
-use faultline::report::{brief, files, history_file, page};
-use faultline::scenario::Scenario;
-use faultline::scenario::schema::MachineSection;
-use faultline::session::Session;
-use faultline::session::link::ShareLink;
-use faultline::session::replay::note_on_idle_faults;
-use faultline::session::warnings;
-use faultline::workload::recorded::Recording;
+use faultline_check::history::HISTORY_MAX;
+use faultline_engine::SimTime;
+use faultline_report::run_report::{RecordingReport, RunReport, hash_digits};
+use faultline_report::verdict::Verdict;
+use faultline_report::{brief, files, history_file, page};
+use faultline_scenario::Scenario;
+use faultline_scenario::schema::MachineSection;
+use faultline_session::Session;
+use faultline_session::link::ShareLink;
+use faultline_session::replay::note_on_idle_faults;
+use faultline_session::warnings;
+use faultline_workload::recorded::Recording;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::io::IsTerminal;
 use std::path::Path;
@@ -99,7 +99,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, CommandError> {
     } else {
         let has_tables = options.all || !std::io::stdout().is_terminal();
         let text =
-            brief::explained(&session, &report, has_tables) + &faultline::report::requests::text(&session);
+            brief::explained(&session, &report, has_tables) + &faultline_report::requests::text(&session);
         output::print_beside(options.history.as_deref(), &text)?;
     }
     // The process ends now. Freeing the batches of a long log one by one would take a tenth of the time of its run.

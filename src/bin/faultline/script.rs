@@ -3,10 +3,10 @@
 use super::error::CommandError;
 use super::{VIOLATED, WhichRun, input, output};
 use clap::Args;
-use faultline::by_hand::table;
-use faultline::report::run_report::hash_digits;
-use faultline::report::script::{ScriptReport, Unmet, unmet};
-use faultline::session::Session;
+use faultline_by_hand::table;
+use faultline_report::run_report::hash_digits;
+use faultline_report::script::{ScriptReport, Unmet, unmet};
+use faultline_session::Session;
 use serde_json::{Value, json};
 use std::process::ExitCode;
 

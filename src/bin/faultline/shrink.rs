@@ -4,7 +4,7 @@ use super::error::CommandError;
 use super::input;
 use super::sweep::progress;
 use super::{ShrinkOptions, VIOLATED, output};
-use faultline::search::shrink::{Shrink, Size, link_to};
+use faultline_search::shrink::{Shrink, Size, link_to};
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::process::ExitCode;

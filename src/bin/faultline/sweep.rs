@@ -7,11 +7,11 @@
 use super::error::CommandError;
 use super::input;
 use super::{SweepOptions, output, print, terminal};
-use faultline::session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
-use faultline::sweep::limits::WAITING_PER_JOB_MAX;
-use faultline::sweep::plan::{Plan, Slice};
-use faultline::sweep::pool;
-use faultline::sweep::row::Table;
+use faultline_session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
+use faultline_sweep::limits::WAITING_PER_JOB_MAX;
+use faultline_sweep::plan::{Plan, Slice};
+use faultline_sweep::pool;
+use faultline_sweep::row::Table;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::{Value, json};
 use std::fs::{self, File, OpenOptions};

@@ -1,13 +1,13 @@
 //! `faultline systems`, and `--defaults-of`.
 
 use super::error::CommandError;
-use faultline::scenario::Scenario;
-use faultline::scenario::design::draw;
-use faultline::scenario::document::fits;
-use faultline::scenario::error::UnknownName;
-use faultline::scenario::parse::from_tree;
-use faultline::scenario::systems::{System, bundled};
-use faultline::sweep::path::tree_of;
+use faultline_scenario::Scenario;
+use faultline_scenario::design::draw;
+use faultline_scenario::document::fits;
+use faultline_scenario::error::UnknownName;
+use faultline_scenario::parse::from_tree;
+use faultline_scenario::systems::{System, bundled};
+use faultline_sweep::path::tree_of;
 use serde_json::{Value, json};
 use std::fmt::Write;
 

@@ -3,11 +3,11 @@
 use super::error::CommandError;
 use super::{DURATION_MS_MAX, WhichRun, input, otlp, output, trace_text};
 use clap::{Args, ValueEnum};
-use faultline::engine::SimTime;
-use faultline::session::Session;
-use faultline::session::layout::layout;
-use faultline::session::trace_words::{Traced, request_name};
-use faultline::session::tracing::{self, Example};
+use faultline_engine::SimTime;
+use faultline_session::Session;
+use faultline_session::layout::layout;
+use faultline_session::trace_words::{Traced, request_name};
+use faultline_session::tracing::{self, Example};
 use faultline_trace::Request;
 use serde_json::{Value, json};
 use std::path::PathBuf;

@@ -1,7 +1,7 @@
 //! Prints a request's trace: as a waterfall for the terminal, and as JSON.
 
-use faultline::engine::{SimDuration, SimTime};
-use faultline::session::trace_words::{Traced, request_name};
+use faultline_engine::{SimDuration, SimTime};
+use faultline_session::trace_words::{Traced, request_name};
 use faultline_trace::{Request, Span, Trace};
 use serde_json::{Value, json};
 use std::fmt::Write;

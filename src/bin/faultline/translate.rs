@@ -3,10 +3,10 @@
 use super::error::CommandError;
 use super::{VIOLATED, input, output};
 use clap::Args;
-use faultline::learn::notation::Notation;
-use faultline::learn::translation::{FOLDER, INTERFACE, Source, problem, problem_of_lesson, sources};
-use faultline::scenario::document::parse_tree;
-use faultline::scenario::typos::parse_json;
+use faultline_learn::notation::Notation;
+use faultline_learn::translation::{FOLDER, INTERFACE, Source, problem, problem_of_lesson, sources};
+use faultline_scenario::document::parse_tree;
+use faultline_scenario::typos::parse_json;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

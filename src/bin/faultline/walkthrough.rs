@@ -7,9 +7,9 @@ use super::listing::ListOptions;
 use super::output::print_json;
 use super::print;
 use clap::Subcommand;
-use faultline::learn::lessons::Bundled;
-use faultline::learn::walkthroughs::WALKTHROUGHS;
-use faultline::scenario::error::UnknownName;
+use faultline_learn::lessons::Bundled;
+use faultline_learn::walkthroughs::WALKTHROUGHS;
+use faultline_scenario::error::UnknownName;
 use serde_json::json;
 use std::process::ExitCode;
 

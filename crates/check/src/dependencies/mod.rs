@@ -22,9 +22,4 @@ pub(crate) use anomaly::Tally;
 pub use anomaly::{Anomaly, AnomalyKind, Dependency, Edge, Findings, Order, Pattern, Shape};
 pub(crate) use cycles::find_cycles;
 pub use level::Level;
-#[doc(hidden)]
-pub use versioned::TransactionOutcome as Fate;
 pub use versioned::{Access, Transaction, TransactionOutcome, check_versioned};
-
-#[doc(hidden)]
-pub use self::AnomalyKind as Kind;

@@ -24,9 +24,6 @@ pub enum EventType {
     Info,
 }
 
-#[doc(hidden)]
-pub use self::EventType as Kind;
-
 impl EventType {
     pub fn from_name(name: &str) -> Option<EventType> {
         Some(match name {

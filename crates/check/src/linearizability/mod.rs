@@ -75,9 +75,6 @@ pub enum HistoryVerdict {
     Unknown,
 }
 
-#[doc(hidden)]
-pub use self::HistoryVerdict as Verdict;
-
 /// The result of the linearizability check for one key.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Checked {

@@ -1,7 +1,5 @@
 //! Unit tests of each checker, on short histories that do and do not violate its rule.
 
-#![expect(deprecated, reason = "released checkers keep their tests")]
-
 use crate::sample_operations::{acknowledged, done};
 use faultline_check::calls::{self, Call, Function, Value};
 use faultline_check::history::Operation;
@@ -196,10 +194,7 @@ fn a_read_is_stale_by_what_was_acknowledged_before_it_began() {
     assert_eq!(writes.read(&read_of(2, 50, 20, 2), &[OperationId::new(1, 30).0]), None);
     assert_eq!(writes.read(&read_of(2, 50, 0, 0), &[]).map(|stale| stale.versions), Some(3));
     assert_eq!(writes.newest(7).map(|newest| newest.version), Some(3));
-    assert_eq!((writes.newest(6), writes.key_count()), (None, 8));
-    assert!(writes.has(7, OperationId::new(1, 20).0) && !writes.has(7, 5) && !writes.has(6, 5));
-    let second = Versioned::of(OperationId::new(1, 20).0, 2);
-    assert_eq!(writes.newer_than(7, &second).map(|newer| newer.version).collect::<Vec<_>>(), [3]);
+    assert_eq!(writes.newest(6), None);
 }
 
 #[test]
@@ -267,10 +262,8 @@ fn whoever_finds_nothing_has_seen_every_delete() {
 #[test]
 fn a_row_that_was_deleted_can_come_back_and_many_writes_are_forgotten() {
     let mut writes = acknowledged(&[(10, 1)]);
-    assert!(!writes.is_deleted(7));
     let name = OperationId::new(1, 20).0;
     writes.write(&done(1, 20, OperationKind::Delete, 7, name, 2), SimTime(25));
-    assert!(writes.is_deleted(7) && !writes.is_deleted(6));
     assert!(writes.read(&read_of(2, 50, 10, 1), &[]).expect("it is stale").came_back);
     assert_eq!(writes.read(&read_of(2, 50, 0, 0), &[]), None, "nothing is what a delete leaves");
     let many: Vec<(u64, u64)> = (1..=WRITES_REMEMBERED as u64 + 5).map(|at| (at * 10, at)).collect();
@@ -456,11 +449,4 @@ fn a_violation_lasts_from_its_first_question_to_its_last_answer() {
     let violation = Violation { broken: violation::Broken::SplitBrain, key: 7, witnesses };
     assert_eq!(violation.span(), (SimTime(10), SimTime(40)));
     assert_eq!(violation.broken.name(), "write to a replaced primary");
-    let writes = acknowledged(&[(10, 1), (20, 2)]);
-    let found = writes.find(7, |content| content.version == 2).expect("it is remembered");
-    assert_eq!(
-        (found.operation, found.invoked, found.completed),
-        (OperationId::new(1, 20), SimTime(20), SimTime(25))
-    );
-    assert_eq!(writes.find(7, |content| content.version == 3), None);
 }

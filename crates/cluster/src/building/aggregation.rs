@@ -20,7 +20,6 @@ use std::rc::Rc;
 
 /// The settings of an aggregator: a part whose workers sum events.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct Aggregation {
     pub workers: usize,
     /// Part index of the log or queue that the aggregator consumes.

@@ -9,7 +9,6 @@ use crate::role::Role;
 use faultline_engine::{NodeId, World};
 use faultline_measure::cost::Tariff;
 use faultline_measure::stored_data::StoredCost;
-use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::prices::PriceSheet;
@@ -26,17 +25,7 @@ pub struct Blueprint {
     pub design: Design,
     /// The source of truth of each row.
     pub records: Records,
-    #[deprecated = "a design can have several databases: use `Design::databases`"]
-    pub database: Option<usize>,
-    #[deprecated = "a design can have several rings: use `Design::rings`"]
-    pub ring_part: Option<usize>,
     pub directory: Directory,
-    #[deprecated = "a design can have several rings: use `ClusterRun::token_ring`"]
-    pub ring: Option<Rc<TokenRing>>,
-    #[deprecated = "this describes only one of the design's rings"]
-    pub neighbours: Vec<Vec<u16>>,
-    #[deprecated = "a design can have several databases: use `maps`"]
-    pub map: Option<Rc<ShardMap>>,
     /// The initial shard map of each database, indexed by part.
     pub maps: Vec<Option<Rc<ShardMap>>>,
     /// The settings of the service that counts video views, if the design has one.
@@ -64,8 +53,7 @@ impl Blueprint {
     ) -> (Blueprint, World<Role>) {
         let design = Design::of(section);
         let traffic = &with_sums(scenario, &design, &with_tables(scenario, &design, traffic));
-        #[allow(deprecated)]
-        let Built { seats: slots, world, ring, neighbours, maps, service, mut aggregations } =
+        let Built { seats: slots, world, maps, service, mut aggregations } =
             build(scenario, &design, traffic, seed);
         aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
         let directory = Directory::new(scenario, &design, slots);
@@ -79,17 +67,11 @@ impl Blueprint {
             );
         }
         let data = data_of(&design, traffic);
-        #[allow(deprecated)]
         let blueprint = Blueprint {
             records: Records::new(&design, design.kinds(&scenario.workload), data, &maps),
-            map: design.main_database().and_then(|part| maps[part].clone()),
             maps,
-            database: design.main_database(),
-            ring_part: design.main_ring(),
             design,
             directory,
-            ring,
-            neighbours,
             service,
             aggregations,
             traffic: Rc::clone(traffic),
@@ -123,7 +105,6 @@ impl Blueprint {
     }
 
     /// Returns the part indexes of the databases and the rings.
-    #[doc(hidden)]
     pub fn replicated_stores(&self) -> Vec<usize> {
         let is_store = |part: &usize| {
             matches!(self.design.parts[*part].content, Content::Database(_) | Content::Ring(_))

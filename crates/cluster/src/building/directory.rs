@@ -128,7 +128,6 @@ impl Directory {
     }
 
     /// Returns the parts that get an operator's command, each with the command for its own nodes.
-    #[doc(hidden)]
     pub fn commands(&self, fault: &FaultSpec) -> Vec<(usize, FaultKind<Control>)> {
         let command = self.resolve(fault);
         let FaultKind::Control { nodes, .. } = &command else { return Vec::new() };

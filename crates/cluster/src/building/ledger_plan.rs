@@ -281,7 +281,6 @@ struct Walk<'w> {
 
 /// A derived copy that some writes never reach, because no wire leads from their entry point to the copy.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Bypass {
     pub copy: usize,
     /// The parts at which the writes that miss the derived copy enter, from users or from a load balancer.

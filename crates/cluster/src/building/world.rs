@@ -23,7 +23,6 @@ use faultline_ring::message::{
 };
 use faultline_ring::ring_node::RingNode;
 use faultline_ring::settings::RingSettings;
-use faultline_ring::token_ring::TokenRing;
 use faultline_scenario::additions::Extensible;
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
@@ -197,10 +196,6 @@ fn queries(workload: &WorkloadSection) -> QueryShares {
 pub struct Built {
     pub seats: Vec<NodeSlot>,
     pub world: World<Role>,
-    #[deprecated = "this describes only one of the design's rings"]
-    pub ring: Option<Rc<TokenRing>>,
-    #[deprecated = "this describes only one of the design's rings"]
-    pub neighbours: Vec<Vec<u16>>,
     /// The initial shard map of each database, indexed by part.
     pub maps: Vec<Option<Rc<ShardMap>>>,
     /// The settings of the counting service, if the design has one.
@@ -316,17 +311,9 @@ pub fn build(scenario: &Scenario, design: &Design, traffic: &Rc<Traffic>, seed: 
         Setup::Aggregator(aggregation, _) => Some(aggregation.clone()),
         _ => None,
     };
-    #[allow(deprecated)]
-    let ring = design.main_ring().and_then(|part| match &setups[part] {
-        Setup::Ring(settings) => Some(settings),
-        _ => None,
-    });
-    #[allow(deprecated)]
     Built {
         aggregations: setups.iter().filter_map(aggregation).collect(),
         world,
-        neighbours: ring.map_or_else(Vec::new, |ring| ring.membership.neighbours.clone()),
-        ring: ring.map(|ring| Rc::clone(&ring.atlas.view(ring.atlas.first()).current)),
         maps: setups.iter().map(map).collect(),
         service,
         seats: slots,

@@ -9,7 +9,6 @@ use faultline_workload::operation::{Cause as Error, OperationId};
 
 /// A kind of user-visible harm. The variants are ordered from most to least severe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Effect {
     LostWrites,
     WrongData,
@@ -21,7 +20,6 @@ pub enum Effect {
 
 /// How a fault or the load did harm. "The node" is the cause's [root](Cause::root).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Mechanism {
     /// No other node can do the node's work.
     SinglePointOfFailure,
@@ -121,7 +119,6 @@ pub enum Mechanism {
 
 /// How a fault contributes to harm, as shown by counterfactual runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Role {
     /// The harm does not occur without the fault.
     Necessary,
@@ -131,7 +128,6 @@ pub enum Role {
 
 /// A request that a cause affected, shown as an example: its id and its completion time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Example {
     pub id: OperationId,
     pub ended: SimTime,
@@ -139,7 +135,6 @@ pub struct Example {
 
 /// A diagnosed cause of harm: one effect, the fault (or plain load) responsible, and the mechanism.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Cause {
     pub effect: Effect,
     pub mechanism: Mechanism,

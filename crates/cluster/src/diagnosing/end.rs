@@ -16,7 +16,6 @@ const SLACK: SimDuration = SimDuration::from_ms(250);
 const SCALING_SETTLING: SimDuration = SimDuration::from_ms(120_000);
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum End {
     /// The harm is ongoing. `fault_ended` is when the faults responsible ended, if they have.
     Lasts {

@@ -101,7 +101,6 @@ impl Views {
                 self.counters.acknowledge(key, count);
             }
             Summing::Written { key, count, .. } => self.rows.acknowledge_total(key, count),
-            _ => {}
         }
     }
 

@@ -5,7 +5,6 @@ use super::watcher::Notable;
 use faultline_engine::SimTime;
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Event {
     pub at: SimTime,
     /// The index of the part in the design. `None` for an event of the whole design, such as an outage.
@@ -14,7 +13,6 @@ pub struct Event {
 }
 
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub enum Happening {
     Notable(Notable),
     /// An operation has ended, or has waited for a while. This is its state at that time.

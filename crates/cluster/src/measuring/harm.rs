@@ -58,7 +58,6 @@ impl Samples {
 
 /// What a system does by itself to get round a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reaction {
     /// The node became a primary or a leader.
     Promotion,
@@ -75,7 +74,6 @@ pub enum Reaction {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Recovery {
     pub at: SimTime,
     pub node: NodeId,
@@ -84,7 +82,6 @@ pub struct Recovery {
 
 /// A kind of wrong data, other than lost writes and stale reads.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum WrongData {
     Anomalies,
     TotalChanged,

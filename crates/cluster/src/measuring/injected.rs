@@ -9,7 +9,6 @@ use faultline_scenario::fault::FaultSpec;
 
 /// A fault that has begun.
 #[derive(Clone)]
-#[non_exhaustive]
 pub struct InjectedFault {
     pub spec: FaultSpec,
     pub began: SimTime,

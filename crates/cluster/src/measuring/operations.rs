@@ -15,7 +15,6 @@ use std::rc::Rc;
 
 /// One procedure in one store.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Operation {
     /// The fault that asked for the operation.
     pub id: FaultId,

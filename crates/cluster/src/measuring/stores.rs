@@ -24,7 +24,6 @@ pub(crate) struct StoreTally {
 
 /// The figures of one database or ring since the start of the run.
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct StoreFigures {
     /// Number of stale reads of the rows whose source of truth is this store.
     pub stale_reads: u64,

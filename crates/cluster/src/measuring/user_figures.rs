@@ -9,7 +9,6 @@ const WINDOW: SimDuration = SimDuration::from_ms(1_000);
 
 /// Counts and latencies of the completed requests of one *Users* part.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct UserFigures {
     pub requests: u64,
     /// Number of requests that failed or got no answer. A rejection counts as an answer.

@@ -46,7 +46,6 @@ pub struct PartitionNow {
 
 /// Classifies the acknowledged video views that are not counted exactly once: lost, waiting or counted twice.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct ViewOutcome {
     /// Number of video views that are in neither the database, nor a worker, nor the log. They need not be
     /// overdue yet.
@@ -69,7 +68,6 @@ pub struct ViewOutcome {
 
 /// What keeps overdue video views from reaching the database.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Obstacle {
     /// A node is down, paused, cut off or slowed.
     Node(NodeId),
@@ -83,7 +81,6 @@ pub enum Obstacle {
 
 /// A changed count of lost, waiting or twice counted video views in [`ViewOutcome`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum ViewFinding {
     CountedTwice(u64),
     Lost(u64),

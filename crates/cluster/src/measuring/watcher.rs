@@ -144,16 +144,6 @@ pub enum Notable {
         loss: Loss,
         so_far: u64,
     },
-    #[deprecated = "runs tell `Notable::Lost`"]
-    Gone {
-        is_of_ring: bool,
-        lost: u64,
-    },
-    #[deprecated = "runs tell `Notable::Lost`"]
-    Wiped {
-        shard: u8,
-        lost: u64,
-    },
     /// A derived copy permanently lacks `writes` writes.
     CopyLacks {
         part: usize,

@@ -12,7 +12,6 @@ use faultline_workload::generator::Source;
 use std::cmp::Reverse;
 use std::rc::Rc;
 
-#[doc(hidden)]
 impl ClusterRun {
     /// The faults that have begun, in that order.
     pub fn injected_faults(&self) -> &[Rc<InjectedFault>] {
@@ -66,7 +65,6 @@ impl ClusterRun {
     }
 
     /// Returns where requests failed within the last `span`, if it is still open which fault is to blame for that.
-    #[doc(hidden)]
     pub fn pending_failure(&self, span: SimDuration) -> Option<&Cause> {
         self.judged().pending_failure.as_ref().filter(|cause| self.world().now().since(cause.last) <= span)
     }

@@ -7,7 +7,6 @@ use faultline_engine::world::InFlight;
 use faultline_node::part::Part;
 use faultline_workload::operation::KeyId;
 
-#[doc(hidden)]
 impl ClusterRun {
     /// Returns the nodes of a part, with the queries that span them.
     pub fn store(&self, part: usize) -> Part<'_> {

@@ -10,7 +10,7 @@ use crate::measuring::flows::{Flow, Flows};
 use crate::measuring::log_backlog::{self, LogNow};
 use crate::measuring::summary;
 use crate::measuring::transactions::{self, Audit};
-use crate::measuring::trouble::{RootCause, Trouble};
+use crate::measuring::trouble::Trouble;
 use crate::measuring::user_figures::UserFigures;
 use crate::measuring::view_counts::{self, PartitionNow, StoredOfService};
 use crate::role::Role;
@@ -94,18 +94,15 @@ impl ClusterRun {
     }
 
     /// Returns the interface through which a node describes its state.
-    #[doc(hidden)]
     pub fn node(&self, node: NodeId) -> &dyn Describe {
         self.view().node(node)
     }
 
     /// Returns the current simulated time, together with the reading of a node's own clock.
-    #[doc(hidden)]
     pub fn time_at(&self, node: NodeId) -> Time {
         self.view().time(node)
     }
 
-    #[doc(hidden)]
     pub fn disk_of(&self, node: NodeId) -> DiskGauges {
         self.view().disk(node)
     }
@@ -418,13 +415,6 @@ impl ClusterRun {
     pub fn most_blamed(&self) -> Option<&Blamed> {
         let failing = self.blamed().iter().filter(|blamed| blamed.failures > 0);
         failing.min_by_key(|blamed| std::cmp::Reverse(blamed.failures))
-    }
-
-    /// The cause of the requests that failed within the last `span`, if any did.
-    pub fn cause_within(&self, span: SimDuration) -> Option<&RootCause> {
-        self.recent_cause(span)
-            .filter(|cause| cause.effect == crate::causes::Effect::Failures)
-            .map(|cause| &cause.root)
     }
 
     /// Why a node cannot answer any caller.

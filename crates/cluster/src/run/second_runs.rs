@@ -189,13 +189,11 @@ impl ClusterRun {
     }
 
     /// Returns the number of second runs that the judgements of this run have needed so far.
-    #[doc(hidden)]
     pub fn second_run_count(&self) -> usize {
         self.second_runs.runs.borrow().len()
     }
 
     /// Returns the number of second runs whose simulations are still in memory.
-    #[doc(hidden)]
     pub fn live_second_run_count(&self) -> usize {
         self.second_runs.runs.borrow().iter().filter(|run| run.live.is_some()).count()
     }

@@ -21,19 +21,16 @@ impl ClusterRun {
     }
 
     /// The newest membership that any node of a ring knows, including a join or leave in progress.
-    #[doc(hidden)]
     pub fn membership_of(&self, part: usize) -> Option<&View> {
         self.view().part(part).ring_view()
     }
 
     /// For each node of a ring, by its index in the ring, the nodes that it gossips with at the start.
-    #[doc(hidden)]
     pub fn neighbours_of(&self, part: usize) -> &[Vec<u16>] {
         self.view().neighbours(part)
     }
 
     /// The number of connected components of a ring's gossip overlay, and the component of each node that is up.
-    #[doc(hidden)]
     pub fn overlay_of(&self, part: usize) -> (u16, Vec<Option<u16>>) {
         membership::overlay(self.view(), part)
     }
@@ -49,7 +46,6 @@ impl ClusterRun {
     }
 
     /// Returns every operation so far, such as a join or a shard split, in the order of the requests.
-    #[doc(hidden)]
     pub fn operations(&self) -> impl Iterator<Item = &Operation> {
         self.simulation.operations()
     }
@@ -98,7 +94,6 @@ impl ClusterRun {
     }
 
     /// Returns the figures of one store.
-    #[doc(hidden)]
     pub fn store_figures(&self, part: usize) -> StoreFigures {
         let store = &self.simulation.watcher.stores[part];
         let is_alone = self.blueprint().replicated_stores() == [part];

@@ -79,7 +79,6 @@ impl ClusterRun {
     }
 
     /// Whether the stored count for a time window that should be complete is lower than the workers' count.
-    #[doc(hidden)]
     pub fn has_short_sums(&self) -> bool {
         view_counts::has_short_sums(&self.simulation)
     }

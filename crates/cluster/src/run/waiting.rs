@@ -19,7 +19,6 @@ const SLOWER: f64 = 1.1;
 
 /// How the requests ended that were waiting.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Waiting {
     pub requests: u64,
     /// Number of requests that failed or timed out.
@@ -35,7 +34,6 @@ impl Waiting {
     }
 }
 
-#[doc(hidden)]
 impl ClusterRun {
     /// Notes when a fault is due to end, for the copy that [`drained`](Self::drained) makes.
     pub fn expect_lift(&mut self, id: FaultId, at: SimTime) {

@@ -30,7 +30,6 @@ impl ClusterRun {
     }
 
     /// Returns why a write is lost, if it is, and was acknowledged after a capture of writes began.
-    #[doc(hidden)]
     pub fn loss_of(&self, key: KeyId, write: OperationId) -> Option<LossCause> {
         self.write_ledger()?.loss_of(key, write.0)
     }

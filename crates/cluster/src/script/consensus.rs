@@ -4,8 +4,6 @@
 use super::Focus;
 use crate::building::view::ClusterView;
 pub use faultline_describe::consensus::{Content, ENTRIES_SHOWN, RaftSummary, Server, ServerRole, Timer};
-#[doc(hidden)]
-pub use faultline_describe::consensus::{Office, Says};
 use faultline_describe::focus::Watch;
 use faultline_engine::NodeId;
 use faultline_node::describe::disk_content;

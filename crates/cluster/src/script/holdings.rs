@@ -3,8 +3,6 @@
 use crate::building::view::ClusterView;
 use faultline_engine::NodeId;
 use faultline_node::describe::disk_content;
-#[doc(hidden)]
-pub use faultline_workload::holding::Keeping;
 use faultline_workload::holding::{Holder, Inspection};
 pub use faultline_workload::holding::{Holding, StorageState, Value, Version};
 use faultline_workload::operation::KeyId;

@@ -25,17 +25,9 @@ pub(crate) use final_rows::final_value;
 pub use moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
 pub(crate) use payload::messages_about;
 pub use runner::{Runner, StepResult};
-#[doc(hidden)]
 pub use statements::StatementResult;
-
-#[doc(hidden)]
-pub use self::ProcessState as Standing;
-#[doc(hidden)]
-pub use self::ScriptEvent as Happening;
 
 /// Types that describe what a message says about the rows that a script tracks.
 pub mod cargo {
-    #[doc(hidden)]
-    pub use faultline_describe::payload::Cargo;
     pub use faultline_describe::payload::{Purpose, RowPayload};
 }

@@ -223,7 +223,6 @@ impl Runner {
     }
 
     /// Returns whether every step that can be sent has been sent, and has ended or is blocked.
-    #[doc(hidden)]
     pub fn has_done_all_steps(&self) -> bool {
         self.turn.is_some() && self.next_step().is_none() || self.settled_at().is_some()
     }

@@ -31,7 +31,6 @@ pub(super) struct OpenStatement {
 
 /// What a statement that succeeded has done.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum StatementResult {
     Rows {
         columns: Vec<String>,

@@ -90,7 +90,6 @@ impl Runner {
     }
 
     /// Returns what an `sql` step has returned or written, if it succeeded.
-    #[doc(hidden)]
     pub fn statement_result(&self, step: usize) -> Option<StatementResult> {
         let (catalog, answer) = (self.cast.catalog.as_deref()?, self.results[step].answer.as_ref()?);
         let has_succeeded = matches!(answer.done.outcome, Outcome::Ok | Outcome::Failed(Cause::NoSuchRow));

@@ -14,7 +14,6 @@ use crate::time::{SimDuration, SimTime};
 
 /// The type of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Trigger {
     Arrival,
     /// A job ends on a core. Its handler is recorded as a [`FinishedJob`].
@@ -28,7 +27,6 @@ pub enum Trigger {
 
 /// A message or submitted work whose handler has been called.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct FinishedJob {
     pub node: NodeId,
     /// The message's sender, or `None` for work that the process submitted.

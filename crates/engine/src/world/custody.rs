@@ -18,7 +18,6 @@ impl<P: Process> World<P> {
 
     /// Starts collecting reports on which nodes hold writes, omitting those that are expensive to build. This
     /// suffices for an observer that tracks only aggregated counts.
-    #[doc(hidden)]
     pub fn collect_cheap_reports(&mut self) {
         self.kernel.collects_reports = true;
     }

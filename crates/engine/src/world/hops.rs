@@ -11,7 +11,6 @@ pub(crate) const HOPS_MAX: usize = 1 << 20;
 
 /// What a message means for a call.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Leg {
     /// A call, which covers this many consecutive ids.
     Call(u16),
@@ -22,7 +21,6 @@ pub enum Leg {
 
 /// A call or an answer, at the time at which it was sent.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Hop {
     pub id: u64,
     pub at: SimTime,

@@ -39,15 +39,6 @@ impl Application {
         }
     }
 
-    /// Handles a connection refused by a node of the first cache.
-    #[deprecated = "use `on_refused_by_cache`, which knows the node"]
-    pub fn on_cache_refused<P: FrontHost>(&mut self, question: FrontMessage, ctx: &mut Context<P>) {
-        let task = question.operation().and_then(|id| self.tasks.get(id.0));
-        if let Some(node) = task.and_then(|task| self.cache_node(task)) {
-            self.on_refused_by_cache(node, question, ctx);
-        }
-    }
-
     /// Handles a connection refused by a cache node, by continuing without that cache.
     pub fn on_refused_by_cache<P: FrontHost>(
         &mut self,

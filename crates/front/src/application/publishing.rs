@@ -9,14 +9,6 @@ use faultline_event_log::producer::DeliveryOutcome;
 use faultline_workload::operation::{Outcome, Request, Response, Versioned};
 
 impl Application {
-    /// Handles a message from the service's first event log.
-    #[deprecated = "use `on_broker_message`, which knows the log"]
-    pub fn on_log_message<P: FrontHost>(&mut self, message: LogMessage, ctx: &mut Context<P>) {
-        if let Some(broker) = self.settings.publishing.as_ref().map(|to| to.log.brokers[0]) {
-            self.on_broker_message(broker, message, ctx);
-        }
-    }
-
     pub fn on_broker_message<P: FrontHost>(
         &mut self,
         broker: NodeId,

@@ -8,7 +8,6 @@ use faultline_workload::operation::{KeyId, OperationId, Request};
 impl Application {
     /// Sets how many services with a search index a read can pass before this one. They have answered the reads
     /// that they chose as searches, so this service has to choose independently.
-    #[doc(hidden)]
     pub fn behind_searchers(self, searchers_in_front: usize) -> Application {
         Application { searchers_in_front, ..self }
     }

@@ -125,7 +125,6 @@ impl Balancer {
 
     /// Lets this load balancer, which runs on `node`, take over the address of any of `nodes` that has been silent for
     /// `master_down`. `nodes` includes `node`, and `callers` are the nodes that use the addresses.
-    #[doc(hidden)]
     pub fn with_takeover(
         self,
         node: NodeId,

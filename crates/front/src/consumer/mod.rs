@@ -201,7 +201,6 @@ impl Consumer {
 
     /// Makes the worker write the index entries and copies of declared tables. `parts` has an entry for each of its
     /// stores: the store's index among the design's parts, or `None` if it gets no copies.
-    #[doc(hidden)]
     pub fn with_copies_in(self, parts: Vec<Option<usize>>) -> Consumer {
         Consumer { copies_in: parts, ..self }
     }

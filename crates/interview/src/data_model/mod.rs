@@ -43,7 +43,6 @@ const KEY_SHARE_MAX: f64 = 0.2;
 /// The field `data_model` of a question.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ModelTask {
     /// `CREATE TABLE` statements with primary keys, references and sizes, one line to an entry.
     pub facts: Vec<String>,
@@ -67,7 +66,6 @@ pub struct ModelTask {
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ModelRequest {
     pub name: String,
     /// What the request needs, in one sentence.
@@ -94,7 +92,6 @@ pub struct ModelRequest {
 
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Sample {
     /// The store, as a part of a design. Defaults to that of the strong candidate.
     #[serde(default)]
@@ -111,7 +108,6 @@ pub struct Sample {
 /// A candidate's tables and statements.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-#[non_exhaustive]
 pub struct ModelAnswer {
     /// The key of the store that has the tables. Defaults to the drawing's first.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -123,7 +119,6 @@ pub struct ModelAnswer {
 /// The kinds of mistake in a data model, the gravest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-#[non_exhaustive]
 pub enum Mistake {
     /// A table or a statement is missing or invalid, or does something else than the request asks.
     Incomplete,

@@ -25,7 +25,6 @@ const PLACEMENT: [&str; 5] = ["name", "hash_shards", "shards", "nodes", "n"];
 
 /// What can be said of a model without a run.
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct ModelReview {
     /// Why the tables cannot be used.
     pub refusal: Option<String>,
@@ -39,7 +38,6 @@ pub struct ModelReview {
 }
 
 #[derive(Clone, Debug, Default, PartialEq)]
-#[non_exhaustive]
 pub struct PlannedRequest {
     pub plan: Option<Summary>,
     /// Why the statements cannot run, or do not do what the request asks.

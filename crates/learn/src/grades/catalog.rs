@@ -170,6 +170,3 @@ impl Catalog {
         }))
     }
 }
-
-#[doc(hidden)]
-pub use self::Catalog as Shelf;

@@ -73,13 +73,11 @@ impl Sheet {
     }
 
     /// Returns a check that has to be run before the sheet is graded.
-    #[doc(hidden)]
     pub fn next_lab_check(&self) -> Option<&Lab> {
         self.fingerprints.as_ref()?.lab_checks.first().map(|(_, check)| check)
     }
 
     /// Enters the result of [`Sheet::next_lab_check`].
-    #[doc(hidden)]
     pub fn enter_lab_result(&mut self, report: &Report) {
         let Some(fingerprints) =
             self.fingerprints.as_mut().filter(|fingerprints| !fingerprints.lab_checks.is_empty())

@@ -14,7 +14,6 @@
 
 pub mod book;
 pub mod catalog;
-mod compat;
 mod folding;
 pub mod job;
 mod labs;
@@ -22,9 +21,6 @@ pub mod notes;
 mod plan_sheet;
 pub mod sheet;
 pub mod tables;
-
-#[doc(hidden)]
-pub use catalog as shelf;
 
 /// Maximum number of files graded in one batch.
 pub const FILES_MAX: usize = 10_000;

@@ -1,8 +1,6 @@
 //! What grading tells the teacher about a file or a student. The page translates a note; CSV files and the command line
 //! print it in English.
 
-#[allow(deprecated)]
-pub use super::compat::translated;
 use crate::grading::Refusal;
 use crate::hand_in::{HandInError, printable};
 use faultline_texts::{in_english, text};
@@ -11,7 +9,6 @@ use std::fmt;
 
 /// A remark for the teacher, or the reason why a file was not graded. `Display` writes it in English.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub enum Note {
     // Why a file was not graded.
     /// Its checksum does not match.

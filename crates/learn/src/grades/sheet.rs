@@ -195,7 +195,6 @@ impl Sheet {
     }
 
     /// Returns whether this is homework that was graded without the teacher's file of its plan.
-    #[doc(hidden)]
     pub fn lacks_homework_file(&self) -> bool {
         self.fingerprints.as_ref().is_some_and(|fingerprints| fingerprints.lacks_homework_file)
     }

@@ -29,7 +29,6 @@ struct Program {
 
 /// A check with the verdict that it has to give.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Expectation {
     pub step: String,
     pub name: String,

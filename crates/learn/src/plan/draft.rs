@@ -172,6 +172,3 @@ fn with_hash(words: &str, hashed: &str) -> String {
     let short = words[..words.len().min(NAME_CHARS_MAX - HASH_CHARS)].trim_end_matches('-');
     format!("{short}-{:06x}", name_hash(hashed) >> 40)
 }
-
-#[doc(hidden)]
-pub use self::ItemPosition as Place;

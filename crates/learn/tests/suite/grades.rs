@@ -203,17 +203,3 @@ fn notes_are_english_in_the_sheet_and_translated_when_shown() {
     assert_eq!(book.student_notes(), [not_graded("ada.json"), not_graded("eve.json")]);
     assert_eq!(book.students[0].notes, ["ada.json was not graded"]);
 }
-
-#[test]
-#[allow(deprecated)]
-fn the_released_function_still_recognises_notes() {
-    use faultline_learn::grades::notes::translated;
-    let changed = HandInError::Changed.to_string();
-    let book = Book::new(vec![Sheet::refused("eve.json", r#"{"student": "Eve"}"#, &changed)]);
-    let best = "2 files for quorums, of which the best counts (a (1).json)";
-    for note in [&changed, &format!("lesson quorums: {changed}"), &book.students[0].notes[0], best] {
-        assert!(translated(note).is_some_and(|said| note.ends_with(&said)), "not recognised: {note}");
-    }
-    assert_eq!(book.students[0].ungraded(), 1);
-    assert_eq!(translated("it is not a submission: line 1"), None);
-}

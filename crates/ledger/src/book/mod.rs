@@ -35,7 +35,6 @@ const COMPACTED_MIN: u32 = 4;
 
 /// The number of acknowledged writes by outcome. Each write is counted under exactly one outcome.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Balance {
     pub acknowledged: u64,
     /// Number of writes that are their row's current value, or part of a counter.

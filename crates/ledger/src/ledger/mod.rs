@@ -216,7 +216,6 @@ impl WriteLedger {
 
     /// Returns how many writes a store's replaced primaries have committed although they were sent after the
     /// promotion. Leaves out the writes that such a primary acknowledged to a client: see [`LostAtOnce`].
-    #[doc(hidden)]
     pub fn indirect_writes_of_deposed(&self, part: usize) -> u64 {
         self.deposed.counts.get(&part).copied().unwrap_or(0)
     }
@@ -277,7 +276,6 @@ impl WriteLedger {
     }
 
     /// Returns whether workers have yet to derive rows from a write.
-    #[doc(hidden)]
     pub fn awaits_derived_rows(&self, write: u64) -> bool {
         let due = self.deliveries.as_ref().map_or(0, |all| all.due_at(write));
         let mut copies = self.plan.copies.iter().enumerate();

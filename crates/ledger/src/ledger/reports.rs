@@ -156,7 +156,6 @@ impl WriteLedger {
                 keys.into_iter().for_each(|key| self.purged(key, incident(LossCause::Resurrected), seen));
             }
             Report::Finished { .. } | Report::Owes { .. } | Report::ReadCopy { .. } => {}
-            _ => unreachable!("the ledger does not know {report:?}"),
         }
     }
 

@@ -32,9 +32,6 @@ pub struct Comparison {
     pub what: String,
 }
 
-#[doc(hidden)]
-pub use self::Comparison as Asked;
-
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Relation {
     Below,
@@ -62,21 +59,6 @@ impl Expression {
     /// Returns the number of terms that [`Expression::conditions`] yields.
     pub fn condition_count(&self) -> usize {
         self.root.terms().len()
-    }
-
-    /// Returns the English names of the expression's metrics, for translators.
-    pub fn figure_names(&self) -> Vec<String> {
-        let (mut names, mut left) = (Vec::new(), vec![&self.root]);
-        while let Some(node) = left.pop() {
-            match node {
-                Node::Number(_) => {}
-                Node::Figure(figure) => names.push(figure.words().0),
-                Node::Not(of) | Node::Minus(of) => left.push(of),
-                Node::Both(_, sides) => left.extend(sides.iter()),
-                Node::Call(_, of) => left.extend(of),
-            }
-        }
-        names
     }
 }
 

@@ -17,7 +17,6 @@
 //! for files.
 
 pub mod axis;
-#[doc(hidden)]
 pub mod by_events;
 pub mod of_history;
 pub mod of_run;

@@ -39,9 +39,6 @@ pub struct Explanation {
     pub operations: usize,
 }
 
-#[doc(hidden)]
-pub use self::Explanation as Told;
-
 /// Returns the time range and operations to replay for the evidence of a violation.
 pub fn stretch_of(mark: &Mark, end: SimTime) -> Stretch {
     let (from, mut to) = mark.violation.span();

@@ -221,7 +221,8 @@ fn a_deadlock_across_shards_is_named_and_locks_in_the_order_of_the_keys_prevent_
     };
     let session = contended(TRANSFER);
     let run = &session.clusters()[0];
-    let advice = root_cause_words::advice(run, &run.most_blamed().expect("requests fail").cause);
+    let advice =
+        faultline_session::advice::against_failures(run, &run.most_blamed().expect("requests fail").cause);
     assert!(advice.contains("in one order"), "{advice}");
     let in_order =
         report_of(&contended(&TRANSFER.replace("accounts[a] for", "accounts[a] and accounts[b] for")));

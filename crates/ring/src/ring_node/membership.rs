@@ -42,7 +42,6 @@ impl RingNode {
 
     /// Returns the receiver of the latest gossip exchange that this node has opened, and a number that changes with
     /// each exchange.
-    #[doc(hidden)]
     pub fn latest_gossip(&self) -> Option<(NodeId, u32)> {
         self.latest_gossip
     }

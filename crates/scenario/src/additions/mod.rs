@@ -167,7 +167,6 @@ macro_rules! additions {
             #[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize, faultline_setting::Settings)]
             #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
             #[serde(deny_unknown_fields, default)]
-            #[non_exhaustive]
             pub struct $added {
                 $($(#[$($attribute)*])* pub $field: $ty,)*
             }

@@ -22,7 +22,6 @@ pub(crate) const HELP: &str = "The part that has the shard. Without it, the faul
 
 impl FaultSpec {
     /// Returns whether the fault acts on a shard, and so can name a database.
-    #[doc(hidden)]
     pub fn is_on_shard(&self) -> bool {
         ON_SHARDS.contains(&self.name())
     }

@@ -9,7 +9,6 @@ use std::collections::{BTreeMap, BTreeSet};
 
 /// Something that a write leaves undone, or does twice.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub enum Gap {
     /// The write reaches no store.
     NoStore,

@@ -14,7 +14,6 @@ const WHOLE: f64 = 1.0 - 1e-9;
 
 /// What arrives at a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
 pub enum Traffic {
     Read,
     /// A read that is a step of a program. It is never a search.
@@ -39,7 +38,6 @@ impl Traffic {
 
 /// Why a part makes a hop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Reason {
     /// The request or event itself goes on.
     Route,
@@ -62,7 +60,6 @@ pub enum Reason {
 
 /// One call, or one delivery of events, between two parts.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Hop<'d> {
     pub wire: &'d Wire,
     pub to: usize,
@@ -202,7 +199,6 @@ impl Design {
 
     /// Counts the services that are wired to a search index and that call `service`, directly or through
     /// routers and other services.
-    #[doc(hidden)]
     pub fn searchers_in_front_of(&self, service: usize) -> usize {
         let is_passed =
             |part: &usize| self.kind_of(*part) == Kind::Service || self.kind_of(*part).is_router();
@@ -326,7 +322,6 @@ impl Design {
 
     /// Returns the parts that are wired to users but receive no traffic, and the callers that bypass those
     /// parts.
-    #[doc(hidden)]
     pub fn passed_by(&self, workload: &WorkloadSection) -> (BTreeSet<usize>, BTreeSet<usize>) {
         if self.service().is_some() {
             return Default::default();

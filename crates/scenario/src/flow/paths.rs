@@ -12,7 +12,6 @@ use std::collections::BTreeSet;
 
 /// What the requests of a scenario do in one design.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Flows {
     /// The kinds of request that users send.
     pub requests: Vec<Request>,
@@ -21,7 +20,6 @@ pub struct Flows {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Request {
     /// The request's name in the workload, or else `read` or `write`.
     pub name: String,
@@ -32,7 +30,6 @@ pub struct Request {
 
 /// The way of one read or write. Kinds of data that take the same way share a path.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Path {
     pub is_write: bool,
     /// The kinds of data. Implicit kinds have the key of their store, and the only kind has an empty name.
@@ -49,7 +46,6 @@ pub struct Path {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct Step {
     pub from: usize,
     pub to: usize,

@@ -21,7 +21,6 @@ impl Design {
     }
 
     /// Returns the share of the rows in each of the design's [implicit kinds of data](Design::own_kinds).
-    #[doc(hidden)]
     pub fn own_shares(&self) -> &[f64] {
         &self.own_shares
     }
@@ -34,14 +33,12 @@ impl Design {
 
     /// Returns the design's implicit kinds of data, one per store; empty if the design uses the workload's
     /// kinds.
-    #[doc(hidden)]
     pub fn own_kinds(&self) -> &[String] {
         &self.own_kinds
     }
 
     /// Returns the names of the kinds of data that wires are restricted to, preceded by an empty name that
     /// stands for all other data.
-    #[doc(hidden)]
     pub fn named_kinds(&self) -> impl Iterator<Item = &str> {
         let named: Vec<&str> = self.wires.iter().flat_map(Wire::data).map(String::as_str).collect();
         let is_first = |(place, data): &(usize, &&str)| !named[..*place].contains(data);
@@ -152,7 +149,6 @@ impl Design {
 
     /// Returns every part that is the source of truth for some data. For a counting service, that is the store
     /// of its counts.
-    #[doc(hidden)]
     pub fn records(&self) -> BTreeSet<usize> {
         if self.service().is_some() {
             return (0..self.parts.len()).find(|part| self.is_store(*part)).into_iter().collect();
@@ -162,7 +158,6 @@ impl Design {
 
     /// Returns the wires that bring replicated or derived rows to a database whose connector does not pass them
     /// on, each with the parts behind the connector that miss these rows.
-    #[doc(hidden)]
     pub fn not_passed_on(&self) -> impl Iterator<Item = (&Wire, Vec<usize>)> {
         let is_made = |wire: &&Wire| {
             matches!(wire.meaning, Meaning::Replicates | Meaning::Derives) && self.has_connector(wire.to)

@@ -8,7 +8,6 @@ use serde_json::{Value, json};
 /// The facts about a kind of part that do not depend on a part's settings. [`Kind::spec`] returns them.
 ///
 /// Texts are functions, because the language is chosen at run time.
-#[non_exhaustive]
 pub struct Spec {
     /// The kind's name in scenario files: the variant of `PartSection` in snake case.
     pub(crate) name: &'static str,

@@ -5,7 +5,6 @@
 mod request;
 mod step;
 
-#[doc(hidden)]
 pub use request::{Label, Request, Verb, verb_names};
 pub use step::{Action, Lifted, Messages, Step};
 
@@ -190,7 +189,6 @@ fn most_users(tree: &Value) -> usize {
 
 /// A script's client, with the client node that it is mapped to in one design.
 #[derive(Clone, Copy)]
-#[non_exhaustive]
 pub struct Player<'s> {
     pub label: &'s Label,
     /// The number (from 1) of the client's node among all clients.

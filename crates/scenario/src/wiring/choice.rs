@@ -12,7 +12,6 @@ const FOLLOWERS: u32 = 10;
 
 /// A meaning of a wire, together with the fields that commonly go with it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Choice {
     /// The meaning alone.
     As(Meaning),

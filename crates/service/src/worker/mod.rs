@@ -43,7 +43,6 @@ pub mod counting;
 mod inbox;
 mod membership;
 mod partition;
-#[doc(hidden)]
 pub mod progress;
 pub mod scaling;
 mod seen;

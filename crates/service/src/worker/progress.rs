@@ -9,7 +9,6 @@ use faultline_workload::tally::Tally;
 
 /// A worker's outstanding work on a partition: the events not yet counted, and the counts not yet stored.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Progress {
     /// The log offset of the first event that the worker has not counted.
     pub next: u64,
@@ -19,7 +18,6 @@ pub struct Progress {
 
 /// A row update that a worker has yet to write to the database.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct UnstoredRow {
     pub key: KeyId,
     /// Whether the database may already have applied part of this write, so that

@@ -23,9 +23,6 @@ pub enum ScalingState {
     StandsBy,
 }
 
-#[doc(hidden)]
-pub use self::ScalingState as Standing;
-
 impl Worker {
     pub fn standing(&self) -> ScalingState {
         self.standing

@@ -59,19 +59,16 @@ pub(super) fn may_have_script(json: &str) -> bool {
 }
 
 impl Driver {
-    #[doc(hidden)]
     pub fn has_extensions(&self) -> bool {
         self.extensions.is_some()
     }
 
     /// Completes a driver that was created [without extensions](Self::without_extensions), and schedules a frame.
-    #[doc(hidden)]
     pub fn set_extensions(&mut self, extensions: Extensions) {
         (self.extensions, self.dirty) = (Some(extensions), true);
     }
 
     /// Whether a driver without extensions would refuse a message, or answer it incompletely.
-    #[doc(hidden)]
     pub fn needs_extensions(message: &ToWorker) -> bool {
         match message {
             ToWorker::Open { scenario, .. } => may_have_script(scenario),

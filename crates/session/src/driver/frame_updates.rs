@@ -28,13 +28,6 @@ pub(super) struct SentToPage {
 type Progress = (usize, u64, u64, bool);
 
 impl Driver {
-    /// Sends the run's [explanations](crate::explanation) before each frame from now on, as `FromWorker::Told`.
-    #[doc(hidden)]
-    #[deprecated = "call `explanation::explanations`"]
-    pub fn with_explanations(self) -> Driver {
-        Driver { explains: true, tags_explanations: true, ..self }
-    }
-
     pub(super) fn frame_if_wanted(&mut self) -> Vec<FromWorker> {
         let Some(frame) = self.wants_frame().then(|| self.frame()).flatten() else { return Vec::new() };
         self.dirty = false;
@@ -43,7 +36,7 @@ impl Driver {
         let is_here = self.session.iter().flat_map(Session::clusters).all(ClusterRun::is_here);
         self.unsent_explanations = (self.explains && is_here).then(|| self.explanations(&frame));
         self.unsent_keys = self.explains.then(|| self.followed_keys()).filter(|_| is_here);
-        self.tagged_explanations().into_iter().chain([FromWorker::Frame(Box::new(frame))]).collect()
+        vec![FromWorker::Frame(Box::new(frame))]
     }
 
     /// Follows the key of this name from the next frame on.

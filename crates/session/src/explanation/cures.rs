@@ -12,7 +12,6 @@ const MINOR: f64 = 0.1;
 
 /// One cause of harm, and the design changes that can fix it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Cure {
     /// The effect's name in reports, such as `lost_writes`.
     pub effect: String,

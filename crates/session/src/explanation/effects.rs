@@ -11,7 +11,6 @@ use faultline_measure::written::whole;
 use faultline_texts::text;
 
 /// Returns the identifier of an effect in reports, such as `lost_writes`.
-#[doc(hidden)]
 pub fn name(effect: Effect) -> &'static str {
     match effect {
         Effect::LostWrites => "lost_writes",

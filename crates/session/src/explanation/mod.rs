@@ -14,9 +14,6 @@ mod names;
 mod settings;
 mod tables;
 
-#[allow(deprecated)]
-pub use crate::compat::{from_bytes, to_bytes};
-#[doc(hidden)]
 pub use cures::{Cure, major_causes};
 pub use effects::name as effect_name;
 pub use names::{Names, part_title};
@@ -46,7 +43,6 @@ const START_UP: SimDuration = SimDuration::from_ms(3_000);
 /// Explains the impact of one fault, or of several overlapping faults, on one design. `**` marks emphasis in
 /// the texts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Explanation {
     pub cluster: u8,
     /// When the first fault began. `None` if this explains harm that is not attributed to any fault.
@@ -66,7 +62,6 @@ pub struct Explanation {
 
 /// One user-visible effect of the faults, with its extent and description.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Suffered {
     /// The effect's name in reports, such as `lost_writes`.
     pub effect: String,
@@ -77,7 +72,6 @@ pub struct Suffered {
 
 /// One cause of an effect, as shown to the user: the mechanism, the fault responsible, and a description.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct Reason {
     pub effect: String,
     /// The mechanism's name in reports, such as `split_brain`.
@@ -249,7 +243,6 @@ fn describe_no_harm(session: &Session, run: &ClusterRun, figures: &Figures, caus
 }
 
 /// Returns the causes of all harm in a run so far, the most severe effect first.
-#[doc(hidden)]
 pub fn causes(run: &ClusterRun, figures: &Figures) -> Vec<Cause> {
     with_wrong_data(run, &effects::wrong_data(run, figures))
 }

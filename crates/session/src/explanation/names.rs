@@ -36,7 +36,6 @@ pub(super) fn list(mut names: Vec<String>) -> String {
 }
 
 /// Returns a part's display name, as shown in the diagram.
-#[doc(hidden)]
 pub fn part_title(design: &Design, part: usize) -> String {
     let own = &design.parts[part];
     title_of_part(own.content.kind(), (&own.key, &part_name(design, own)), is_whole(design, part))

@@ -43,9 +43,6 @@ pub enum Outgoing {
     Lane(usize, ToWorker),
 }
 
-#[doc(hidden)]
-pub use self::Outgoing as Post;
-
 /// Coordinates the parallel workers (lanes) that simulate a run's designs. It sits between the playback
 /// driver and the page.
 pub struct Leader {
@@ -294,7 +291,6 @@ impl Leader {
                 driver.unsent_explanations = Some(all);
                 let keys = answers.iter_mut().flat_map(|lane| std::mem::take(&mut lane.keys));
                 driver.unsent_keys = Some(keys.collect());
-                self.outbox.extend(driver.tagged_explanations().map(Outgoing::Page));
             }
             self.run.merger.fill(&mut frame, driver.session()?, answers);
             self.outbox.push(Outgoing::Page(FromWorker::Frame(frame)));

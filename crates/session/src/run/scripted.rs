@@ -99,7 +99,6 @@ impl ScriptPlayer {
     /// # Errors
     ///
     /// If the scenario is not valid.
-    #[doc(hidden)]
     pub fn begin(&mut self, scenario: Scenario) -> Result<(), ScenarioError> {
         validate(&scenario)?;
         let Some(start) = scenario.script.as_ref().map(|script| time(script.start_ms)) else {
@@ -126,7 +125,6 @@ impl ScriptPlayer {
     /// Runs to the end. Under other traffic it stops earlier: once every step has its result, and this call has done the work of
     /// about `events` events.
     /// Returns the run so far, and whether it is over. Returns `None` if no run has begun.
-    #[doc(hidden)]
     pub fn advance(&mut self, events: u64) -> Option<(&Session, bool)> {
         let (session, _) = self.last.as_mut()?;
         let Session { state, scenario, futures, .. } = &mut *session;

@@ -6,8 +6,8 @@ use faultline_cluster::root_cause::Trouble;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, SimTime, Stream};
 use faultline_session::Session;
+use faultline_session::advice::against_failures;
 use faultline_session::frames::ending_of;
-use faultline_session::root_cause_words::advice;
 use faultline_test_runs::sketches::{drawn, sketch};
 use faultline_test_runs::variation::vary;
 use faultline_test_runs::{run, scenario};
@@ -144,7 +144,7 @@ fn check_diagnosis(session: &Session, broken: &str) -> Result<(), String> {
         return Err(format!("{broken} was broken, and the cause is {worst:?}"));
     }
     let of_failures =
-        run.blamed().iter().map(|blamed| (advice(run, &blamed.cause), part_of(blamed.cause.node)));
+        run.blamed().iter().map(|blamed| (against_failures(run, &blamed.cause), part_of(blamed.cause.node)));
     let of_losses = run.losses().first().map(|loss| (ending_of(session).next, part_of(loss.node)));
     for (advice, part) in of_failures.chain(of_losses) {
         if let Some(words) = redundant(&advice, design, &part) {
@@ -229,7 +229,7 @@ fn the_crash_of_every_kind_of_part_that_users_need_has_its_cause_and_advice() {
         let run = &session.clusters()[0];
         let cause = &run.most_blamed().unwrap_or_else(|| panic!("the crash of {part} has no cause")).cause;
         assert_eq!(run.blueprint().design.parts[run.part_of(cause.node)].key, part);
-        assert!(advice(run, cause).contains(words), "{part}: {}", advice(run, cause));
-        assert!(!advice(run, cause).contains("five replicas"), "the crash would strike those too");
+        assert!(against_failures(run, cause).contains(words), "{part}: {}", against_failures(run, cause));
+        assert!(!against_failures(run, cause).contains("five replicas"), "the crash would strike those too");
     }
 }

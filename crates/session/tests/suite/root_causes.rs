@@ -205,7 +205,7 @@ fn advice_for(database: Value, fault: Value) -> Option<String> {
     Some(format!(
         "**{}** {}",
         run.world().body(cause.node).name(),
-        faultline_session::root_cause_words::advice(run, cause)
+        faultline_session::advice::against_failures(run, cause)
     ))
 }
 

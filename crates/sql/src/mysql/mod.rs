@@ -134,9 +134,6 @@ pub enum ReplicationRole {
     },
 }
 
-#[doc(hidden)]
-pub use self::ReplicationRole as Standing;
-
 /// One MySQL server.
 #[derive(Clone)]
 pub struct MySql {

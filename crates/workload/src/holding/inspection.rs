@@ -22,7 +22,6 @@ pub struct Value {
 impl Value {
     /// Converts stored content to a display value; `None` if the row was never written. `is_tally` marks a
     /// row of aggregated counts.
-    #[doc(hidden)]
     pub fn of(content: &Versioned, is_tally: bool) -> Option<Value> {
         match content.number {
             None if content.version == 0 && content.value == 0 => None,
@@ -38,7 +37,6 @@ impl Value {
     }
 
     /// Returns the value that a request writes, or `None` for a read.
-    #[doc(hidden)]
     pub fn of_request(request: &Request, counts_views: bool) -> Option<Value> {
         let of = |number, is_addend| Value { number, is_addend, is_share: false, write: request.id.trunk() };
         match (request.kind, request.operand) {
@@ -83,9 +81,6 @@ pub enum StorageState {
     /// The node is responsible for the row, but the row does not exist there.
     Absent,
 }
-
-#[doc(hidden)]
-pub use self::StorageState as Keeping;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Holding {

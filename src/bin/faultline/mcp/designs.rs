@@ -4,18 +4,18 @@
 use super::call::{CallContext, Outcome, Refusal};
 use super::tools::Tool;
 use crate::command_line::{input, paths, query, scenarios, systems};
-use faultline::engine::SimTime;
-use faultline::scenario::design::{Design, draw};
-use faultline::scenario::document::{Step, at};
-use faultline::scenario::names::node_names;
-use faultline::scenario::parse::from_tree;
-use faultline::scenario::typos::parse_json;
-use faultline::scenario::{Scenario, ScenarioError};
-use faultline::search::descent::fingerprint;
-use faultline::session::behaviour::remark_on;
-use faultline::session::link::ShareLink;
-use faultline::session::packed::pack;
-use faultline::sweep::path::{self, tree_of};
+use faultline_engine::SimTime;
+use faultline_scenario::design::{Design, draw};
+use faultline_scenario::document::{Step, at};
+use faultline_scenario::names::node_names;
+use faultline_scenario::parse::from_tree;
+use faultline_scenario::typos::parse_json;
+use faultline_scenario::{Scenario, ScenarioError};
+use faultline_search::descent::fingerprint;
+use faultline_session::behaviour::remark_on;
+use faultline_session::link::ShareLink;
+use faultline_session::packed::pack;
+use faultline_sweep::path::{self, tree_of};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
@@ -253,7 +253,7 @@ pub struct Import {
 impl Tool for Import {
     fn call(self, work: &mut CallContext) -> Outcome {
         let imported =
-            faultline::compose::import(&self.compose).map_err(|error| format!("compose: {error}"))?;
+            faultline_compose::import(&self.compose).map_err(|error| format!("compose: {error}"))?;
         let mut answer = named(&run_of(from_tree(&imported.scenario, None)?), work)?;
         answer["design"] = imported.scenario["clusters"][0]["design"].clone();
         (answer["guessed"], answer["left_out"]) = (imported.guessed.into(), imported.left_out.into());

@@ -5,10 +5,10 @@
 use super::call::{CallContext, Outcome};
 use super::tools::Tool;
 use crate::command_line::{breaking, systems};
-use faultline::scenario::drawn_defaults::written_out;
-use faultline::scenario::error::UnknownName;
-use faultline::scenario::json_schema::json_schema;
-use faultline::scenario::kind::Kind;
+use faultline_scenario::drawn_defaults::written_out;
+use faultline_scenario::error::UnknownName;
+use faultline_scenario::json_schema::json_schema;
+use faultline_scenario::kind::Kind;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};

@@ -7,11 +7,11 @@ use crate::command_line::explain::Explanation;
 use crate::command_line::right_size::cluster_of;
 use crate::command_line::run::warnings;
 use crate::command_line::script;
-use faultline::engine::SimTime;
-use faultline::report::run_report::RunReport;
-use faultline::scenario::error::UnknownName;
-use faultline::session::Session;
-use faultline::session::link::ShareLink;
+use faultline_engine::SimTime;
+use faultline_report::run_report::RunReport;
+use faultline_scenario::error::UnknownName;
+use faultline_session::Session;
+use faultline_session::link::ShareLink;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -91,7 +91,7 @@ impl Tool for Run {
         answer["simulated_ms"] = report.simulated_ms.into();
         answer["trace_hash"] = report.trace_hash.into();
         answer["checks"] = json!(report.checks);
-        let explained = faultline::report::explanations::lines(&session);
+        let explained = faultline_report::explanations::lines(&session);
         answer["explanations"] = explained.into_iter().filter(|line| !line.is_empty()).collect();
         answer["story"] = story(&session, None);
         work.answer(answer)

@@ -5,8 +5,8 @@
 
 use super::call::{CallContext, Outcome, Refusal};
 use super::{designs, format, harden, interview, runs, search};
-use faultline::scenario::error::UnknownName;
-use faultline::scenario::parse::read_file;
+use faultline_scenario::error::UnknownName;
+use faultline_scenario::parse::read_file;
 use rmcp::model::{self, ToolAnnotations};
 use schemars::generate::SchemaSettings;
 use schemars::{JsonSchema, Schema};
