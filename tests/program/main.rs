@@ -1,6 +1,5 @@
 //! The tests that need the program, or the whole checkout, in one binary.
 
-mod additions;
 mod architectures;
 mod assistants;
 mod brought;

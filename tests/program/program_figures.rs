@@ -11,7 +11,7 @@ use std::fs;
 const LESSON: &str = include_str!("../released/5/lesson-with-program.md");
 
 fn figures(text: &str) -> Vec<ProgramFigure> {
-    ProgramFigure::all_in(&Lesson::parse(text).expect("it can be read")).collect()
+    Lesson::parse(text).expect("it can be read").programs().cloned().collect()
 }
 
 #[test]

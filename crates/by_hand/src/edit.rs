@@ -144,7 +144,7 @@ fn verbs_of(scenario: &Scenario, client: usize) -> Vec<Verb> {
         let Some((client, key)) = clients.get(client).zip(keys.first()) else { return false };
         let request = Request::new((*client).clone(), verb.clone(), (*key).clone());
         // Transaction verbs are accepted wherever a transaction can begin.
-        let begin = (!verb.has_key() || *verb == Verb::ReadForUpdate).then(|| Request {
+        let begin = (verb.controls_transaction() || *verb == Verb::ReadForUpdate).then(|| Request {
             verb: Verb::Begin,
             key: None,
             ..request.clone()

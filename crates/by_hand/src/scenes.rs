@@ -50,8 +50,7 @@ pub(crate) fn playback_of(session: &Session, is_over: bool) -> Playback {
         trace_hash: session.trace_hash(),
     };
     if is_over {
-        playback.report =
-            serde_json::to_string(&RunReport::of(session, None, None).detailed(session)).unwrap_or_default();
+        playback.report = serde_json::to_string(&RunReport::of(session, None, None)).unwrap_or_default();
     } else {
         playback.designs.iter_mut().for_each(|design| design.findings.clear());
     }
@@ -222,7 +221,7 @@ impl SceneBuilder<'_> {
         let goes_on = answer.is_some_and(|answer| {
             matches!(answer.done.outcome, Outcome::Ok | Outcome::Failed(Cause::NoSuchRow))
         });
-        goes_on && (*verb == Verb::Begin || was_open && verb.has_key())
+        goes_on && (*verb == Verb::Begin || was_open && !verb.controls_transaction())
     }
 
     /// Converts a client's answer into the lines that are drawn at that client.

@@ -154,11 +154,11 @@ impl Subject<'_> {
 
     /// Returns the sentence for a request step. Empty if the request's first message already describes it.
     fn request(&self, (index, request): (usize, &Request), first: Option<&UnderWay>, client: &str) -> String {
-        let is_read = request.verb.is_read();
+        let is_read = request.verb.is_read() || request.statement().is_some();
         match first.map(|message| message.cargo.purpose) {
             // The answer describes what the client has done locally.
             None if self.runner.results()[index].answer.is_some()
-                && (request.key.is_none() || self.runner.results()[index].is_statement) =>
+                && (request.verb.controls_transaction() || self.runner.results()[index].is_statement) =>
             {
                 String::new()
             }

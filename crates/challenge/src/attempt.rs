@@ -145,7 +145,7 @@ fn report(scenario: Scenario) -> Result<Value, ScenarioError> {
     let mut session = Session::open(scenario, None, Vec::new(), None)?;
     session.without_checkpoints();
     session.run_until(session.end());
-    let mut report = json!(RunReport::of(&session, None, None).detailed(&session));
+    let mut report = json!(RunReport::of(&session, None, None));
     report["clusters"].as_array_mut().into_iter().flatten().for_each(count_waiting_requests);
     Ok(report)
 }

@@ -9,7 +9,7 @@
 //! | `diagnosing` | traces failures, stale reads and lost writes to their causes |
 //! | [`script`] | plays a script, and watches a few rows message by message |
 //!
-//! The first three are private. The public modules below keep their paths between releases.
+//! The first three are private, apart from what is re-exported below.
 
 mod building;
 mod diagnosing;

@@ -1,9 +1,9 @@
 //! Fixes that change only a part's settings. A fix that does not apply to a part leaves it unchanged.
 
 use crate::Fix::{self, *};
-use faultline_scenario::additions::{Extensible, TAKEOVER_MS};
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
+use faultline_scenario::limits::TAKEOVER_MS;
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::schema::*;
 
@@ -65,12 +65,10 @@ pub(crate) fn add_index(section: &mut PartSection, index: &str) {
     let (PartSection::Database(sql), statement) = (section, format!("CREATE INDEX ON {index};")) else {
         return;
     };
-    sql.edit_added(|added| {
-        if !added.tables.contains(&statement) {
-            let end = if added.tables.trim_end().ends_with(';') { "" } else { "\n;" };
-            added.tables = format!("{}{end}\n{statement}\n", added.tables.trim_end());
-        }
-    });
+    if !sql.tables.contains(&statement) {
+        let end = if sql.tables.trim_end().ends_with(';') { "" } else { "\n;" };
+        sql.tables = format!("{}{end}\n{statement}\n", sql.tables.trim_end());
+    }
 }
 
 fn raise<T: PartialOrd>(value: &mut T, least: T) {
@@ -160,7 +158,7 @@ fn enlarge(machine: &mut MachineSection) {
 }
 
 pub(crate) fn balancer(fix: Fix, balancer: &mut BalancerSection, context: &Context) {
-    let has_standby = balancer.nodes > 1 && balancer.added().failover_ms.is_some();
+    let has_standby = balancer.nodes > 1 && balancer.failover_ms.is_some();
     match fix {
         HealthChecks => {
             let check = balancer.health_check.get_or_insert_default();
@@ -180,7 +178,7 @@ pub(crate) fn balancer(fix: Fix, balancer: &mut BalancerSection, context: &Conte
             raise(&mut balancer.nodes, 2);
             let most =
                 (context.timeout_ms * TAKEOVER_SHARE).ceil().clamp(TAKEOVER_MS.least, TAKEOVER_MS.most);
-            balancer.edit_added(|added| lower(added.failover_ms.get_or_insert(most), most));
+            lower(balancer.failover_ms.get_or_insert(most), most);
         }
         NoEjection => balancer.max_fails = 0,
         ShortTimeout => lower(&mut balancer.timeout_ms, context.attempt_ms()),
@@ -436,7 +434,7 @@ fn ring(fix: Fix, ring: &mut RingSection, context: &Context) {
             ring.client_timestamps |= ring.versions == VersionsMode::LastWriteWins
         }
         SyncDisk => ring.commit_log_sync = SyncPolicy::EveryWrite,
-        Bootstrap => ring.edit_added(|added| added.auto_bootstrap = true),
+        Bootstrap => ring.auto_bootstrap = true,
         KeepTombstones => raise(&mut ring.gc_grace_ms, 10.0 * DAY_MS),
         FastFailover => lower(&mut ring.gossip.interval_ms, context.probe_interval_ms()),
         ShortTimeout => lower(&mut ring.request_timeout_ms, context.attempt_ms()),

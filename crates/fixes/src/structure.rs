@@ -3,7 +3,6 @@
 
 use crate::Fix::{self, *};
 use crate::settings::{self, Context};
-use faultline_scenario::additions::rename;
 use faultline_scenario::design::{Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::limits::{NAME_CHARS_MAX, PART_CHARS_MAX};
@@ -135,7 +134,7 @@ impl Edit<'_> {
         if let PartSection::LoadBalancer(BalancerSection { name, .. })
         | PartSection::SearchIndex(SearchIndexSection { name, .. }) = &mut copy
         {
-            rename(name, &format!("{own} 2"));
+            *name = format!("{own} 2");
         }
         let twin = self.add(TWIN, copy, None)?;
         let renamed = |end: &String| if end == self.key { twin.clone() } else { end.clone() };

@@ -137,7 +137,7 @@ impl Request {
         let (own, mut drawn) =
             (self.scenario.clusters[self.cluster].clone(), self.design_with(changes).drawn().clone());
         let name = String::from_iter(faultline_texts::name(own.name()).chars().take(NAME_CHARS_MAX / 2));
-        faultline_scenario::additions::rename(&mut drawn.name, &text!("harden.with-fixes", name));
+        drawn.name = text!("harden.with-fixes", name);
         let alone = |design| Scenario {
             clusters: vec![design],
             faults: Vec::new(),

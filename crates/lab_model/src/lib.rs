@@ -1,8 +1,7 @@
 //! The data model of the programming labs: workloads, fault schedules, and the state of the search for a counterexample.
 //!
 //! This crate runs no programs, so the page can link it without the interpreter. A [`Check`] issues [`Task`]s, which
-//! `faultline_lab` executes on threads or in web workers. The public library re-exports none of these types, so they are
-//! exhaustive, and the compiler finds every match that a new workload or fault affects.
+//! `faultline_lab` executes on threads or in web workers.
 
 mod check;
 mod crash_points;

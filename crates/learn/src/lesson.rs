@@ -65,7 +65,7 @@ use super::figure::Figure;
 use super::mistake::Mistake;
 use super::notation::Notation;
 use super::prediction::{Ask, Prediction};
-use super::program_block;
+use super::program::{self, ProgramFigure};
 use super::question::Question;
 use super::task::Task;
 use super::text::{Inline, Text, lines, parts};
@@ -84,12 +84,8 @@ pub const NESTING_MAX: usize = 6;
 pub const CHOICES_MAX: usize = 8;
 
 /// The kinds of fenced blocks that have a special meaning in lessons.
-pub const BLOCK_KINDS: [&str; 6] = ["figure", "predict", "task", "question", "hint", "worked-example"];
-
-/// Returns all kinds of fenced blocks. The length of [`BLOCK_KINDS`] is part of its released type.
-pub(crate) fn block_kinds() -> Vec<&'static str> {
-    [&BLOCK_KINDS[..], &[super::program::KIND]].concat()
-}
+pub const BLOCK_KINDS: [&str; 7] =
+    ["figure", "predict", "task", "question", "hint", "worked-example", program::KIND];
 
 /// The page layout of a lesson.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -173,7 +169,17 @@ pub struct LiveFigure {
     pub line: usize,
 }
 
+impl Block {
+    pub fn program(&self) -> Option<&ProgramFigure> {
+        if let Block::Text(Text::Program(figure)) = self { Some(figure) } else { None }
+    }
+}
+
 impl Lesson {
+    pub fn programs(&self) -> impl Iterator<Item = &ProgramFigure> {
+        self.blocks.iter().filter_map(Block::program)
+    }
+
     /// Returns the heading for lists and for the lesson's page: the topic if there is one, otherwise the
     /// title.
     pub fn heading(&self) -> &str {
@@ -231,9 +237,8 @@ impl Lesson {
         let section: Vec<&Block> =
             following.take_while(|block| !matches!(block, Block::Text(Text::Heading { .. }))).collect();
         let hints = section.iter().take_while(|block| matches!(block, Block::Hint(_))).count();
-        let is_prose = |block: &&Block| {
-            matches!(block, Block::Text(_) | Block::Hint(_)) && !program_block::is_figure(block)
-        };
+        let is_prose =
+            |block: &&Block| matches!(block, Block::Text(_) | Block::Hint(_)) && block.program().is_none();
         let ends_section = section.iter().all(is_prose);
         task + 1 + hints..task + 1 + if ends_section { section.len() } else { hints }
     }

@@ -9,7 +9,6 @@
 //! A [`trial`] runs a figure without a page. [`verification`] uses trials to check a lesson's claims, and
 //! [`grading`] uses them to replay submissions. [`grades`] builds the grade tables of a whole course.
 
-pub mod activity;
 pub mod attempts;
 mod autofix;
 mod checksum;
@@ -39,7 +38,6 @@ pub mod plan;
 pub mod practice;
 pub mod prediction;
 pub mod program;
-pub mod program_block;
 pub mod progress_file;
 pub mod question;
 mod references;

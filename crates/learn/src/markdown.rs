@@ -5,7 +5,7 @@
 use super::claim::Claim;
 use super::files::Image;
 use super::formula::{Formula, with_prices_escaped};
-use super::lesson::{NESTING_MAX, block_kinds};
+use super::lesson::{BLOCK_KINDS, NESTING_MAX};
 use super::markup_lints;
 use super::mistake::{Mistake, Problem};
 use super::notation::Notation;
@@ -221,7 +221,7 @@ impl<'a> Reader<'a, '_> {
         {
             self.flaw(Some(format!("this block is never closed; end it with a line {opening}")));
         }
-        match block_kinds().iter().find(|kind| **kind == named) {
+        match BLOCK_KINDS.iter().find(|kind| **kind == named) {
             Some(kind) if depth == 0 => return Some(Piece::Block { kind, content, line: fence + 1 }),
             Some(kind) => self.wrong(Problem::Inside(kind)),
             None if named == "math" => {
@@ -230,7 +230,7 @@ impl<'a> Reader<'a, '_> {
             None if markup_lints::is_language(named) => {}
             None => {
                 let unknown =
-                    UnknownName::new("block", named, block_kinds().into_iter().map(String::from).collect());
+                    UnknownName::new("block", named, BLOCK_KINDS.into_iter().map(String::from).collect());
                 if unknown.nearest.is_some() {
                     self.wrong(Problem::Unknown(Box::new(unknown)));
                 }

@@ -36,10 +36,8 @@ fn around<'t>(tag: &'static str, line: &'t [Inline]) -> Element<Slot<'t>> {
 
 /// Describes a heading, paragraph, list, quotation, table or piece of code.
 pub fn block(text: &Text) -> Node<Slot<'_>> {
-    if let Some(figure) = ProgramFigure::in_text(text) {
-        return Node::Slot(Slot::Program(figure.into()));
-    }
     let block = match text {
+        Text::Program(figure) => return Node::Slot(Slot::Program(figure.clone())),
         Text::Heading { level, text } => {
             around(["h2", "h3", "h4", "h5", "h6"][usize::from(*level).clamp(2, 6) - 2], text)
         }

@@ -2,7 +2,7 @@
 //!
 //! Each check returns the message for a [`Problem::Flaw`](super::mistake::Problem::Flaw).
 
-use super::lesson::block_kinds;
+use super::lesson::BLOCK_KINDS;
 use faultline_scenario::typos::CURLY_QUOTES;
 
 /// Language names that mark a fenced block as ordinary code.
@@ -36,7 +36,7 @@ pub(super) fn is_language(name: &str) -> bool {
 /// Lints a code block whose name is not a known language. Returns a warning if it looks like a mistyped
 /// lesson block.
 pub(super) fn in_code(name: &str, content: &str) -> Option<String> {
-    let kinds = block_kinds().join(", ");
+    let kinds = BLOCK_KINDS.join(", ");
     if !name.is_empty() {
         return Some(format!(
             "there is no block `{name}`, so readers would see it as code; there are: {kinds}, math. For code, write ```text"

@@ -1,28 +1,29 @@
 //! Figures that run a short program on the runtime of labs. `docs/authoring/lessons.md` has the format.
 //!
 //! Nothing here runs a program. [`html`] renders runs, for the live page and for plain pages.
-//! [`program_block`](crate::program_block) stores figures in a lesson.
 
 pub mod html;
 pub(crate) mod parser;
 
 use faultline_lab_model::figure::{Fault, Run, Setup};
 use faultline_scenario::document::parse_tree;
+use serde::Serialize;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
 /// The name of the fenced block.
 pub(crate) const KIND: &str = "program";
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct ProgramFigure {
-    /// The figure's name in its address. If the author gives none, [`ProgramFigure::all_in`] numbers it.
+    /// The figure's name in its address. Figures without one are numbered.
     pub id: String,
     pub source: String,
     pub nodes: Vec<String>,
     /// What the figure takes for granted, as plain text.
     pub assumes: String,
     /// At least one.
+    #[serde(skip)]
     pub cases: Vec<Case>,
     /// The line of the lesson's file on which the block's content begins, and that on which its source begins.
     pub line: usize,

@@ -3,6 +3,7 @@
 use super::claim::Claim;
 use super::files::Image;
 use super::formula::Formula;
+use super::program::ProgramFigure;
 use serde::Serialize;
 
 /// A block-level element of a lesson's text.
@@ -21,6 +22,7 @@ pub enum Text {
     },
     Quote(Vec<Text>),
     Code(String),
+    Program(Box<ProgramFigure>),
     /// A table. Every row has as many cells as the header.
     Table {
         head: Vec<Vec<Inline>>,
@@ -134,7 +136,7 @@ pub fn lines<'a>(text: &'a [Text], see: &mut impl FnMut(&'a [Inline])) {
             Text::Heading { text, .. } | Text::Paragraph(text) => see(text),
             Text::List { entries, .. } => entries.iter().for_each(|entry| lines(entry, see)),
             Text::Quote(inner) => lines(inner, see),
-            Text::Code(_) => {}
+            Text::Code(_) | Text::Program(_) => {}
             Text::Table { head, rows } => {
                 head.iter().chain(rows.iter().flatten()).for_each(|cell| see(cell));
             }

@@ -137,7 +137,7 @@ impl Trial {
         session.run_until(hash_at.unwrap_or(self.end).min(self.end));
         let trace_hash = session.trace_hash();
         session.run_until(self.end);
-        let report = RunReport::of(&session, None, None).detailed(&session);
+        let report = RunReport::of(&session, None, None);
         Outcome {
             report: serde_json::to_value(report).expect("a report is JSON"),
             trace_hash,

@@ -10,10 +10,8 @@ use super::shared::Shared;
 use super::theme::Colours;
 use super::worker_link::WorkerLink;
 use faultline_session::driver::{SPEED_MAX, SPEED_MIN};
-use faultline_session::explanation::Explanation;
-use faultline_session::following::FollowedKey;
 use faultline_session::frame::{Frame, Layout};
-use faultline_session::messages::{Request, Response};
+use faultline_session::protocol::FromWorker;
 use faultline_session::protocol::ToWorker;
 use std::rc::Rc;
 use yew::Callback;
@@ -60,10 +58,10 @@ impl Player {
     /// Starts the simulation worker. The error comes from the browser.
     pub fn start(
         &mut self,
-        on_message: Callback<Response>,
+        on_message: Callback<FromWorker>,
         on_failure: Callback<String>,
     ) -> Result<(), String> {
-        self.worker = Some(WorkerLink::start_with_responses(on_message, on_failure)?);
+        self.worker = Some(WorkerLink::start(on_message, on_failure)?);
         Ok(())
     }
 
@@ -79,7 +77,7 @@ impl Player {
     }
 
     /// Sends a message to the worker, if there is one.
-    pub fn send_to_worker(&self, message: impl Into<Request>) {
+    pub fn send_to_worker(&self, message: ToWorker) {
         if let Some(worker) = &self.worker {
             worker.send(message);
         }
@@ -97,24 +95,10 @@ impl Player {
         self.charts_ms = f64::MIN;
     }
 
-    /// Keeps the explanations of the next frame, until it is shown.
-    pub fn keep_explanations(&mut self, explanations: Vec<Explanation>) {
-        if let Some(run) = &mut self.run {
-            run.pending_explanations = explanations;
-        }
-    }
-
-    /// Keeps the followed key of the next frame, until it is shown.
-    pub fn keep_keys(&mut self, keys: Vec<FollowedKey>) {
-        if let Some(run) = &mut self.run {
-            run.pending_keys = keys;
-        }
-    }
-
     /// Applies a state update from the worker. Returns `false` if no run is open.
     pub fn show(&mut self, frame: Frame) -> bool {
         let now_ms = now_ms();
-        self.fast.show(&frame, self.run.as_ref().map_or(&[], |run| &run.pending_keys));
+        self.fast.show(&frame);
         let Some(run) = &mut self.run else { return false };
         let redraws_charts = frame.reset || !frame.playing;
         if self.asked_speed == Some(frame.speed) {

@@ -78,10 +78,6 @@ pub struct Run {
     pending_lines: Vec<Line>,
     /// The latest fault's first, with the designs side by side, and those without a fault last.
     pub explanations: Rc<Vec<Explanation>>,
-    /// The explanations that belong to the next frame.
-    pub pending_explanations: Vec<Explanation>,
-    /// The followed key in each design of the next frame.
-    pub pending_keys: Vec<FollowedKey>,
     /// Node display names: first for text about all clusters, then for each cluster.
     titles: Vec<Titles>,
     /// Node display names for fault labels.
@@ -112,12 +108,11 @@ impl Run {
     pub fn new(layout: Layout) -> Run {
         let clusters = layout.clusters.len();
         Run {
+            pending_lines: Vec::new(),
             hues: Rc::new(run_state::hues(&layout)),
             titles: titles(&layout),
             in_labels: Titles::with_parts(&layout),
             explanations: Rc::default(),
-            pending_explanations: Vec::new(),
-            pending_keys: Vec::new(),
             layout: Shared::new(layout),
             moment: Moment::default(),
             trace_hash: 0,
@@ -128,7 +123,6 @@ impl Run {
             inspector: None,
             bill: None,
             story: Rc::default(),
-            pending_lines: Vec::new(),
             marks: Rc::default(),
             series: vec![Vec::new(); clusters],
             read_ms: f64::MIN,
@@ -227,7 +221,7 @@ impl Run {
         }
         self.merge_narration(frame.narration, frame.reset, reads);
         if reads || !self.is_drawn {
-            self.show_explanations();
+            self.show_explanations(std::mem::take(&mut frame.explanations));
         }
         if frame.reset && !self.marks.is_empty() {
             self.marks = Rc::default();
@@ -252,7 +246,7 @@ impl Run {
                 set(&mut cluster.figures, new.figures);
                 set(&mut cluster.parts, new.parts);
                 set(&mut cluster.wires, new.wires);
-                let key = self.pending_keys.iter().find(|key| usize::from(key.cluster) == index);
+                let key = frame.keys.iter().find(|key| usize::from(key.cluster) == index);
                 let key = key.cloned().unwrap_or_default();
                 set(&mut cluster.key, FollowedKey { messages: Vec::new(), gossip: Vec::new(), ..key });
             } else {
@@ -309,8 +303,7 @@ impl Run {
     }
 
     /// Shows the latest explanations, and marks a node of the chief cause of the first ones with its number.
-    fn show_explanations(&mut self) {
-        let mut all = std::mem::take(&mut self.pending_explanations);
+    fn show_explanations(&mut self, mut all: Vec<Explanation>) {
         all.sort_by_key(|explanation| Reverse(explanation.began_ns));
         let latest = all.chunk_by(|one, other| one.began_ns == other.began_ns).next().unwrap_or_default();
         for (cluster, now) in self.clusters.iter_mut().enumerate() {

@@ -1,6 +1,5 @@
 //! The page's connection to a simulation worker.
 
-use faultline_session::messages::{Request, Response};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use std::cell::RefCell;
@@ -19,34 +18,21 @@ const FILE: &str = "worker-boot.js";
 pub struct WorkerLink {
     worker: Worker,
     waiting: Rc<RefCell<Waiting>>,
-    on_message: Callback<Response>,
+    on_message: Callback<FromWorker>,
 }
 
 /// Outgoing messages that have not been sent yet.
 #[derive(Default)]
 struct Waiting {
-    messages: VecDeque<Request>,
+    messages: VecDeque<ToWorker>,
     /// Whether the worker is ready to receive messages.
     is_ready: bool,
 }
 
 impl WorkerLink {
-    /// Starts a worker for an owner that needs only its released messages.
+    /// Starts a worker. `on_message` receives all its messages, and `on_failure` its errors.
     pub fn start(
         on_message: Callback<FromWorker>,
-        on_failure: Callback<String>,
-    ) -> Result<WorkerLink, String> {
-        let on_response = move |response: Response| {
-            if let Response::Released(message) = response {
-                on_message.emit(message);
-            }
-        };
-        WorkerLink::start_with_responses(on_response.into(), on_failure)
-    }
-
-    /// Starts a worker. `on_message` receives all its messages, and `on_failure` its errors.
-    pub fn start_with_responses(
-        on_message: Callback<Response>,
         on_failure: Callback<String>,
     ) -> Result<WorkerLink, String> {
         let worker = match crate::boot::take_worker() {
@@ -65,8 +51,8 @@ impl WorkerLink {
             let on_failure = on_failure.clone();
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
                 let bytes = js_sys::Uint8Array::new(&event.data()).to_vec();
-                match postcard::from_bytes::<Response>(&bytes) {
-                    Ok(Response::Released(FromWorker::Ready)) => {
+                match postcard::from_bytes::<FromWorker>(&bytes) {
+                    Ok(FromWorker::Ready) => {
                         link.waiting.borrow_mut().is_ready = true;
                         link.send_what_waits();
                     }
@@ -91,12 +77,12 @@ impl WorkerLink {
         Ok(link)
     }
 
-    pub fn send(&self, message: impl Into<Request>) {
-        self.waiting.borrow_mut().messages.push_back(message.into());
+    pub fn send(&self, message: ToWorker) {
+        self.waiting.borrow_mut().messages.push_back(message);
         self.send_what_waits();
     }
 
-    fn post(&self, message: &Request) {
+    fn post(&self, message: &ToWorker) {
         let bytes = postcard::to_allocvec(message).expect("every message can be encoded");
         let array = js_sys::Uint8Array::from(bytes.as_slice());
         let transfer = js_sys::Array::of1(&array.buffer());

@@ -4,8 +4,8 @@
 //! start, which task is next, and what a failure means.
 
 use crate::worker_link::WorkerLink;
-use faultline_session::messages::Request;
 use faultline_session::protocol::FromWorker;
+use faultline_session::protocol::ToWorker;
 use std::cell::Cell;
 use yew::Callback;
 
@@ -71,7 +71,7 @@ impl<T> WorkerPool<T> {
     }
 
     /// Sends a task's message to an idle worker. Panics if no worker is idle.
-    pub fn submit(&mut self, task: T, message: impl Into<Request>) {
+    pub fn submit(&mut self, task: T, message: ToWorker) {
         let worker = self.0.iter_mut().find(|worker| worker.task.is_none()).expect("a worker is idle");
         worker.link.send(message);
         worker.task = Some(task);

@@ -5,7 +5,6 @@ use crate::markup::render;
 use crate::page::{Content, Page, Subject};
 use crate::site::Site;
 use faultline_exercise::Kind;
-use faultline_learn::activity::Activity;
 use faultline_learn::glossary::Glossary;
 use faultline_learn::listing::{Entry, chapters};
 use faultline_learn::plan::{Item, Plan, Work, duration};
@@ -82,14 +81,14 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
     };
     let minutes = |item: &Item| item.minutes(entry(&item.work).and_then(Entry::stated_minutes));
     let item = |item: &Item| {
-        let href = match Activity::of(&item.work) {
-            Activity::Lesson(name) => page.link(all, Subject::Lesson(name.into())),
-            Activity::Walkthrough(name) => page.link(all, Subject::Walkthrough(name.into())),
-            Activity::Lab(name) => page.live(&format!("#/lab/{name}")),
-            Activity::Challenge(name) => page.live(&format!("#/challenge/{name}")),
-            Activity::Interview(name) => page.live(&format!("#/interview/{name}")),
-            Activity::Exercises { kind, .. } => page.live(&format!("#/exercise/{kind}")),
-            Activity::MockExam(_) => page.live(&format!("#/plan/{name}/exam")),
+        let href = match &item.work {
+            Work::Lesson(name) => page.link(all, Subject::Lesson(name.into())),
+            Work::Walkthrough(name) => page.link(all, Subject::Walkthrough(name.into())),
+            Work::Lab(name) => page.live(&format!("#/lab/{name}")),
+            Work::Challenge(name) => page.live(&format!("#/challenge/{name}")),
+            Work::Interview(name) => page.live(&format!("#/interview/{name}")),
+            Work::Exercises { kind, .. } => page.live(&format!("#/exercise/{kind}")),
+            Work::MockExam(_) => page.live(&format!("#/plan/{name}/exam")),
         };
         let title = match &item.work {
             Work::Exercises { kind, .. } => Kind::find(kind).map(|kind| (kind.title)()),

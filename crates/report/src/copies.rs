@@ -1,12 +1,13 @@
 //! Report sections for derived copies, and for metrics specific to certain kinds of part.
 
+use crate::stores::{StoreReport, store};
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::kind::Kind;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// The metrics of one part of a design.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct PartReport {
     /// The kind of part, such as `users` or `database`.
     pub kind: &'static str,
@@ -31,6 +32,9 @@ pub struct PartReport {
     /// Request metrics for a group of users, if the design has several such groups.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub users: Option<UsersReport>,
+    /// The figures of a database or a ring.
+    #[serde(flatten)]
+    pub store: Option<StoreReport>,
 }
 
 /// Metrics of the finished requests of one group of users.
@@ -156,6 +160,7 @@ pub(super) fn parts(run: &ClusterRun) -> BTreeMap<String, PartReport> {
                 p99_ms: all.p99_ms,
             }),
             processes: nodes().find_map(|node| Some(run.node(node).gauges().processes? as u32)),
+            store: store(run, place),
         }
     };
     (0..design.parts.len()).map(|place| (design.parts[place].key.clone(), part(place))).collect()

@@ -6,8 +6,8 @@ use faultline_texts::text;
 use serde::Serialize;
 
 /// What one fault, or several that overlap, did to one design.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct ExplanationReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct ExplanationReport {
     heading: String,
     /// When the first fault began. `None` for the harm that no fault is to blame for.
     begin_ms: Option<f64>,
@@ -16,14 +16,14 @@ pub(crate) struct ExplanationReport {
     end: Option<String>,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 struct EffectReport {
     effect: String,
     count: Option<u64>,
     sentence: String,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 struct CauseReport {
     effect: String,
     mechanism: String,
@@ -39,7 +39,7 @@ struct CauseReport {
     sentence: String,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 struct BlamedFault {
     name: &'static str,
     label: String,

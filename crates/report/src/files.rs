@@ -43,7 +43,7 @@ pub fn names(session: &Session) -> Vec<String> {
 pub fn text(session: &Session, report: &RunReport, name: &str) -> Option<String> {
     Some(match name {
         RUN => json(&SavedRun { behaviour: BEHAVIOUR, run: run_of(session).ok()? }),
-        REPORT => report.detailed(session).to_json() + "\n",
+        REPORT => report.to_json() + "\n",
         MARKDOWN => markdown::text(session, report),
         SERIES => series_file::csv(session),
         SCENARIO => json(session.scenario()),

@@ -29,7 +29,7 @@ pub fn answer(driver: &Driver, message: &ToWorker) -> Option<FromWorker> {
             }
         },
         _ => FromWorker::Standing(Box::new(RunStatus {
-            report: report.detailed(session).to_json(),
+            report: report.to_json(),
             seed: session.seed(),
             commands: session.commands().to_vec(),
             time_ns: session.now().0,

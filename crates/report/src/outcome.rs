@@ -46,7 +46,7 @@ pub struct Series {
 
 #[derive(Serialize)]
 struct Outcome {
-    report: crate::stores::DetailedReport,
+    report: RunReport,
     story: Vec<StoryLine>,
     remedies: Vec<Remedies>,
     cures: Vec<Vec<Cure>>,
@@ -79,7 +79,7 @@ pub fn outcome(scenario: Scenario, seed: Option<u64>) -> Result<String, Scenario
     };
     let (remedies, cures) = session.clusters().iter().map(advice).unzip();
     let outcome = Outcome {
-        report: RunReport::of(&session, None, None).detailed(&session),
+        report: RunReport::of(&session, None, None),
         story,
         remedies,
         cures,

@@ -12,8 +12,8 @@ use faultline_texts::text;
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct RequestReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RequestReport {
     requests: u64,
     failures: u64,
     latency_ms: Latency,
@@ -22,7 +22,7 @@ pub(crate) struct RequestReport {
 }
 
 /// The means are over the requests that succeeded, and are `None` if none did.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 struct StatementFigures {
     shard_queries: Option<f64>,
     rows_examined: Option<f64>,
@@ -33,8 +33,8 @@ struct StatementFigures {
     wrong_copy_reads: u64,
 }
 
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct TablesReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct TablesReport {
     scale: u64,
     stored_gb: f64,
     /// The simulated index entries and copies that have differed from their source for longer than users wait.

@@ -8,12 +8,15 @@ use super::consistency::{LedgerReport, LossReport, SessionsReport};
 pub use super::copies::PartReport;
 use super::copies::{CopiesReport, parts};
 use super::coverage::{Unjudged, lower_bounds};
+use super::explanations::{self, ExplanationReport};
+use super::requests::{self, RequestReport, TablesReport};
 use super::root_causes::{RootCauseReport, root_causes};
 use super::script::ScriptReport;
 use super::service::ServiceReport;
 use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
 use super::verdict::{Check, judge};
+use super::waiting::DrainedReport;
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::cost::{Cost, RoleCost};
 use faultline_measure::durability::Errant;
@@ -54,7 +57,6 @@ pub struct RunReport {
     pub events_per_second: Option<f64>,
     /// The replayed traffic recording, or `None` for generated traffic.
     pub workload: Option<RecordingReport>,
-    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub clusters: Vec<ClusterReport>,
     pub faults: Vec<FaultReport>,
     /// The results of the scenario's checks, for each cluster.
@@ -185,6 +187,16 @@ pub struct ClusterReport {
     /// Cost, forecast and effort as text tables, for the non-JSON report formats.
     #[serde(skip)]
     pub bill: Vec<BillTable>,
+    /// The share of requests that were answered, as on the page: with rejections, and with the outcome of those that
+    /// still wait at the end.
+    pub answered_share: Option<f64>,
+    pub explanations: Vec<ExplanationReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub drained: Option<DrainedReport>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub requests: BTreeMap<String, RequestReport>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tables: Option<TablesReport>,
 }
 
 /// The distribution of a token ring's key space over its nodes.
@@ -369,7 +381,7 @@ impl RunReport {
     pub fn of(session: &Session, wall_ms: Option<f64>, workload: Option<RecordingReport>) -> RunReport {
         let scenario = session.scenario();
         let clusters: Vec<ClusterReport> =
-            session.clusters().iter().map(|run| ClusterReport::of(session, run)).collect();
+            (0..session.clusters().len()).map(|cluster| ClusterReport::of(session, cluster)).collect();
         let events = session.events();
         RunReport {
             scenario: scenario.name.clone(),
@@ -421,7 +433,8 @@ impl ClusterReport {
         }
     }
 
-    fn of(session: &Session, run: &ClusterRun) -> ClusterReport {
+    fn of(session: &Session, cluster: usize) -> ClusterReport {
+        let run = &session.clusters()[cluster];
         let (summary, parts) = (run.summary(session.now()), parts(run));
         let workload = &session.scenario().workload;
         ClusterReport {
@@ -434,6 +447,11 @@ impl ClusterReport {
             dead_letters: parts.values().filter_map(|part| part.dead_letters).reduce(|sum, more| sum + more),
             cdn_hit_share: parts.values().find_map(|part| part.hit_share),
             parts,
+            answered_share: faultline_session::frames::figures(session, run).answers.answered,
+            explanations: explanations::reports(session, cluster),
+            drained: DrainedReport::of(run, workload),
+            requests: requests::requests(run, workload),
+            tables: requests::tables(run),
             trace_hash: hash_digits(run.trace_hash()),
             events: run.events(),
             operations: Operations::of(run),

@@ -91,7 +91,7 @@ impl ClientReport {
                     *if is_write { &mut report.confirmed_writes } else { &mut report.reads } += 1;
                     report.stale_reads += u32::from(answer.is_stale);
                 }
-                (Some(answer), verb) if !verb.has_key() && answer.done.outcome.is_ok() => {
+                (Some(answer), verb) if verb.controls_transaction() && answer.done.outcome.is_ok() => {
                     report.commits += u32::from(*verb == Verb::Commit)
                 }
                 (Some(answer), verb) if verb.is_read() && answer.done.outcome.is_ok() => {
@@ -140,7 +140,9 @@ fn answer_to(runner: &Runner, request: &Request, answer: &Answer) -> Value {
             siblings.sort();
             json!({"value": answer.done.result.number, "siblings": siblings})
         }
-        (Outcome::Ok, Verb::Read | Verb::ReadForUpdate) => json!({"value": answer.done.result.number}),
+        (Outcome::Ok, Verb::Read | Verb::ReadForUpdate | Verb::Sql(_)) => {
+            json!({"value": answer.done.result.number})
+        }
         (Outcome::Ok, Verb::Range(_)) => json!({"rows": rows_of(runner, answer)}),
         (Outcome::Ok, Verb::Insert(_) | Verb::Begin | Verb::Commit | Verb::Abort) => json!({}),
         (Outcome::Ok, _) => json!({"matched": 1}),

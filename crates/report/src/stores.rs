@@ -1,59 +1,19 @@
-//! The figures of each database and each ring, and the report that has them under `parts`.
-//!
-//! The structs of [`RunReport`] are released and cannot gain fields, so [`DetailedReport`] wraps them.
+//! The figures of each database and each ring, which a report has under `parts`.
 
-use crate::explanations::{self, ExplanationReport};
-use crate::requests::{self, RequestReport, TablesReport};
-use crate::run_report::{ClusterReport, OwnedShare, OwnershipReport, PartReport, RunReport};
+use crate::run_report::{OwnedShare, OwnershipReport};
 use crate::storage::StorageReport;
-use crate::waiting::DrainedReport;
 use faultline_cluster::operations::Operation;
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::operation::Wait;
 use faultline_engine::NodeId;
 use faultline_ring::token_ring::coefficient_of_variation;
 use faultline_scenario::kind::Kind;
-use faultline_session::Session;
 use faultline_session::operation_words::{reason, waiting};
 use serde::Serialize;
-use std::collections::BTreeMap;
-
-/// A run's report with the figures of each store: the object that `--json` prints.
-#[derive(Clone, Debug, Serialize)]
-pub struct DetailedReport {
-    #[serde(flatten)]
-    report: RunReport,
-    clusters: Vec<DetailedCluster>,
-}
-
-#[derive(Clone, Debug, Serialize)]
-struct DetailedCluster {
-    #[serde(flatten)]
-    report: ClusterReport,
-    parts: BTreeMap<String, DetailedPart>,
-    /// The share of requests that were answered, as on the page: with rejections, and with the outcome of those that
-    /// still wait at the end.
-    answered_share: Option<f64>,
-    explanations: Vec<ExplanationReport>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    drained: Option<DrainedReport>,
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    requests: BTreeMap<String, RequestReport>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    tables: Option<TablesReport>,
-}
-
-#[derive(Clone, Debug, Serialize)]
-struct DetailedPart {
-    #[serde(flatten)]
-    report: PartReport,
-    #[serde(flatten)]
-    store: Option<StoreReport>,
-}
 
 /// The figures of one database or ring. Those that the cluster has too mean the same.
-#[derive(Clone, Debug, Serialize)]
-struct StoreReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct StoreReport {
     stale_reads: u64,
     lost_acknowledged_writes: u64,
     convergence_ms_max: Option<f64>,
@@ -65,8 +25,8 @@ struct StoreReport {
     operations: Vec<OperationReport>,
 }
 
-#[derive(Clone, Debug, Serialize)]
-struct DatabaseReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct DatabaseReport {
     shards: Vec<ShardReport>,
     replication_lag_ms_max: Option<f64>,
     /// Number of writes that a replaced primary confirmed although they were sent after the promotion.
@@ -77,16 +37,16 @@ struct DatabaseReport {
 }
 
 /// A shard at the end of the run.
-#[derive(Clone, Debug, Serialize)]
-struct ShardReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct ShardReport {
     /// `None` for a spare shard.
     range: Option<String>,
     /// `None` if no server that is up acts as the primary.
     primary: Option<String>,
 }
 
-#[derive(Clone, Debug, Serialize)]
-struct RingReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct RingReport {
     false_convictions: u64,
     ownership: Option<OwnershipReport>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -94,8 +54,8 @@ struct RingReport {
 }
 
 /// A join, a leave, a replacement, a split, a merge, a switchover, a schema change or a restore.
-#[derive(Clone, Debug, Serialize)]
-struct OperationReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct OperationReport {
     name: &'static str,
     label: String,
     begin_ms: f64,
@@ -107,41 +67,7 @@ struct OperationReport {
     waits_for: Vec<String>,
 }
 
-impl RunReport {
-    /// Adds the explanations, and the figures of each database and ring. `session` is the one that the report was made of.
-    pub fn detailed(&self, session: &Session) -> DetailedReport {
-        let mut report = self.clone();
-        let clusters = std::mem::take(&mut report.clusters).into_iter();
-        let detailed = |(at, report)| detailed(report, session, at);
-        DetailedReport { report, clusters: clusters.enumerate().map(detailed).collect() }
-    }
-}
-
-impl DetailedReport {
-    /// Serializes the report as `--json` prints it.
-    pub fn to_json(&self) -> String {
-        serde_json::to_string_pretty(self).expect("a report has text keys and plain values only")
-    }
-}
-
-fn detailed(mut report: ClusterReport, session: &Session, cluster: usize) -> DetailedCluster {
-    let run = &session.clusters()[cluster];
-    let with_store = |(key, report): (String, PartReport)| {
-        let part = run.blueprint().design.parts.iter().position(|part| part.key == key);
-        (key, DetailedPart { report, store: part.and_then(|part| store(run, part)) })
-    };
-    DetailedCluster {
-        parts: std::mem::take(&mut report.parts).into_iter().map(with_store).collect(),
-        report,
-        answered_share: faultline_session::frames::figures(session, run).answers.answered,
-        explanations: explanations::reports(session, cluster),
-        drained: DrainedReport::of(run, &session.scenario().workload),
-        requests: requests::requests(run, &session.scenario().workload),
-        tables: requests::tables(run),
-    }
-}
-
-fn store(run: &ClusterRun, part: usize) -> Option<StoreReport> {
+pub(crate) fn store(run: &ClusterRun, part: usize) -> Option<StoreReport> {
     let kind = Some(run.blueprint().design.kind_of(part))
         .filter(|kind| matches!(kind, Kind::Database | Kind::Ring))?;
     let (figures, nodes) = (run.store_figures(part), || nodes_of(run, part));

@@ -17,8 +17,8 @@ use serde::Serialize;
 use serde_json::Value;
 
 /// The figures of a run once its waiting requests have ended.
-#[derive(Clone, Debug, Serialize)]
-pub(crate) struct DrainedReport {
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct DrainedReport {
     operations: Operations,
     latency_ms: Latencies,
 }

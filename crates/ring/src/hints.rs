@@ -35,12 +35,6 @@ pub struct Hints {
 }
 
 impl Hints {
-    /// Creates an empty hint store. The node count is unused, here and in [`restarted`](Self::restarted), and
-    /// remains for compatibility with released programs.
-    pub fn new(_nodes: usize) -> Hints {
-        Hints::default()
-    }
-
     fn find(&mut self, owner: u16) -> Option<&mut HintQueue> {
         self.kept.iter_mut().find(|(other, _)| *other == owner).map(|(_, kept)| kept)
     }
@@ -158,7 +152,7 @@ impl Hints {
     }
 
     /// Resets the hint queues after a restart: no hint is in flight, and every hint window starts again.
-    pub fn restarted(&mut self, _nodes: usize, now: SimTime) {
+    pub fn restarted(&mut self, now: SimTime) {
         for (_, kept) in &mut self.kept {
             kept.on_their_way = 0;
             kept.since = now;

@@ -3,7 +3,6 @@
 //! In a file, `sharded_sql` and `gossip_ring` are shorthands for common designs. Code that builds, lays out
 //! or prices a cluster, or names its nodes, works with a [`Design`] and never sees the shorthands.
 
-use super::additions::plain_name;
 use super::design_schema::{
     BoardSection, Caching, CountingSection, DesignSection, PartSection, UsersSection, WireSection,
 };
@@ -115,7 +114,7 @@ impl Wire {
 impl Part {
     /// Returns the part's display name, or its key if it has none.
     pub fn name(&self) -> &str {
-        let name = plain_name(self.content.section().name());
+        let name = self.content.section().name();
         if name.is_empty() { &self.key } else { name }
     }
 }

@@ -18,10 +18,9 @@ use serde::{Deserialize, Serialize, Serializer};
 use std::collections::BTreeMap;
 
 /// A design: parts, and wires that say who calls whom.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct DesignSection {
     /// The design's name, unique in the scenario.
     #[setting(default = "Mine", range = characters(1, NAME_CHARS_MAX))]
@@ -66,10 +65,9 @@ pub struct FrameSection {
 }
 
 /// Users who send requests. The workload's clients are divided among all users parts.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct UsersSection {
     /// The part's display name.
     #[serde(alias = "title")]
@@ -91,10 +89,9 @@ pub struct UsersSection {
 }
 
 /// A load balancer.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct BalancerSection {
     /// The part's display name.
     #[serde(alias = "title")]
@@ -145,6 +142,14 @@ pub struct BalancerSection {
     /// CPU time for one request.
     #[setting(default = lognormal(0.02, 0.3), label = "Core time per request")]
     pub service: Distribution,
+    /// If there are several load balancers and one falls silent, another one takes over its address, as with
+    /// keepalived (VRRP). The value is how long the silence must last.
+    #[setting(
+        range = TAKEOVER_MS, label = "Address takeover", on = 3_000,
+        amount("Take over after", "How long a load balancer must be silent until another one takes over its address.")
+    )]
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub failover_ms: Option<f64>,
 }
 
 /// The health checks by which a load balancer finds out which nodes are alive.
@@ -168,10 +173,9 @@ pub struct BalancerCheckSection {
 }
 
 /// A stateless application service.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct AppSection {
     /// The part's display name.
     #[serde(alias = "title")]
@@ -257,10 +261,9 @@ pub struct AppSection {
 }
 
 /// A cache that services look rows up in.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct CachePartSection {
     /// The part's display name.
     #[serde(alias = "title")]

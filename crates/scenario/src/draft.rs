@@ -7,7 +7,6 @@
 //! A draft holds scenario fields as raw JSON, because it may contain any mistake, even a string in place of a
 //! number. Validation checks only that the board can display it.
 
-use super::additions::Extensible;
 use super::document::{parse_tree, read_closed};
 pub use super::draft_schema::Draft;
 use super::drawn_defaults::written_out;
@@ -114,7 +113,7 @@ impl Scenario {
         let own = running.tree();
         let names = [&own, drawn].into_iter().filter_map(Value::as_object).flat_map(Map::keys);
         let changed = names.filter(|name| *name == "clusters" || own[*name] != drawn[*name]);
-        let draft = Draft(changed.map(|name| (name.clone(), drawn[name].clone())).collect(), self.added());
+        let draft = Draft(changed.map(|name| (name.clone(), drawn[name].clone())).collect());
         draft.validate(self.clusters.len())?;
         let scenario = Scenario { draft: Some(draft), ..running };
         match scenario.tree().to_string().len() {
@@ -125,26 +124,18 @@ impl Scenario {
 
     /// Returns a copy of the scenario without its draft.
     pub fn without_draft(&self) -> Scenario {
-        let mut scenario = Scenario { draft: None, ..self.clone() };
-        scenario.set_added(self.added());
-        scenario
-    }
-
-    /// Returns the scenario's draft, if it holds a drawing. The field `draft` can be set without one, because it also
-    /// stores some of the workload's settings.
-    pub fn unfinished_drawing(&self) -> Option<&Draft> {
-        self.draft.as_ref().filter(|draft| !draft.0.is_empty())
+        Scenario { draft: None, ..self.clone() }
     }
 
     /// Returns why the scenario's draft cannot run; `None` if there is no draft or the draft is valid.
     pub fn draft_error(&self) -> Option<ScenarioError> {
-        self.unfinished_drawing().and_then(|_| from_tree(&as_on_board(&self.tree()), None).err())
+        self.draft.as_ref().and_then(|_| from_tree(&as_on_board(&self.tree()), None).err())
     }
 
     /// Returns the runnable remainder of the scenario's unfinished drawing, without its invalid parts and
     /// wires. `None` if there is no such drawing, or the remainder cannot run either.
     pub fn rest_of_draft(&self) -> Option<Scenario> {
-        self.unfinished_drawing().and_then(|_| Some(without_idle(&as_on_board(&self.tree())).ok()?.0))
+        self.draft.as_ref().and_then(|_| Some(without_idle(&as_on_board(&self.tree())).ok()?.0))
     }
 
     fn tree(&self) -> Value {

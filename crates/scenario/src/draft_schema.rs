@@ -1,6 +1,5 @@
 //! The `draft` section of a scenario file, which keeps a drawing that cannot run yet.
 
-use crate::additions::WorkloadAdditions;
 use faultline_setting::{Check, Settings};
 #[cfg(not(target_arch = "wasm32"))]
 use faultline_setting::{Shape, Type};
@@ -12,9 +11,9 @@ use serde_json::{Map, Value};
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(transparent)]
-pub struct Draft(pub(super) Map<String, Value>, #[serde(skip)] pub(super) WorkloadAdditions);
+pub struct Draft(pub(super) Map<String, Value>);
 
-/// A drawing has no ranges to check, and the scenario checks the additions to its workload.
+/// A drawing has no ranges to check.
 impl Settings for Draft {
     fn check(&self, _: &mut Check) {}
 

@@ -3,7 +3,6 @@
 //! A fault names nodes, zones or roles. Every cluster of a run gets the same schedule and applies the faults
 //! that match: a crash of `ring-1` has no effect on a cluster without that node, and the run reports this.
 
-pub(crate) mod database;
 mod selector;
 
 pub use selector::Selector;
@@ -34,10 +33,10 @@ impl AdminOperation {
 }
 
 /// The kind and parameters of a fault.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings, strum_macros::IntoStaticStr)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
-#[serde(remote = "Self", rename_all = "snake_case", deny_unknown_fields)]
-#[cfg_attr(not(target_arch = "wasm32"), schemars(!remote, transform = database::add_to_schema))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+#[strum(serialize_all = "snake_case")]
 pub enum FaultSpec {
     /// The machine dies and is silent. It loses its memory and all data that it had not synced or sent; it restarts
     /// when the fault is lifted.
@@ -125,6 +124,9 @@ pub enum FaultSpec {
         /// The first key name that moves, such as G or K5; in a cluster sharded by hash, the first digits of
         /// the hash, such as 80.
         at: String,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// Moves all keys of a shard to a neighbouring shard. Lifting the fault cancels an unfinished merge.
     Merge {
@@ -134,12 +136,18 @@ pub enum FaultSpec {
         /// The number of the neighbouring shard that receives the keys.
         #[setting(range = SHARD)]
         into: u16,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// Changes the schema of a shard's table. Lifting the fault cancels an unfinished change.
     SchemaChange {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// Restores a shard from its backups. Lifting the fault cancels a restore that has not begun.
     Restore {
@@ -150,6 +158,9 @@ pub enum FaultSpec {
         #[setting(range = 0.0..=DURATION_MS_MAX)]
         #[serde(default, skip_serializing_if = "Option::is_none")]
         back_ms: Option<f64>,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// This share of the views or writes are poison messages, which the workers cannot process.
     Poison {
@@ -216,18 +227,27 @@ pub enum FaultSpec {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// A person gives the diverged servers of a shard a new copy; see `failover.rebuild_by_hand`.
     Rebuild {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// A transaction has read the table at a shard's primary, and stays open until this is lifted. Schema changes wait for it.
     LongTransaction {
         /// The shard's number, from 1.
         #[setting(range = SHARD)]
         shard: u16,
+        /// The part that has the shard. Without it, the fault acts on every database.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        database: Option<String>,
     },
     /// Services or providers answer this share of their requests with an error.
     Errors {
@@ -247,13 +267,6 @@ pub enum FaultSpec {
     RemoveVoter {
         /// The name of the server to remove.
         node: String,
-    },
-    /// A fault on a shard that acts on one database only. A file has the field `database` beside `shard`.
-    #[serde(skip)]
-    OnDatabase {
-        /// The key of the database's part.
-        database: String,
-        fault: Box<FaultSpec>,
     },
 }
 
@@ -296,8 +309,23 @@ macro_rules! selectors {
             | FaultSpec::Leave { .. }
             | FaultSpec::Replace { .. }
             | FaultSpec::RemoveVoter { .. }
-            | FaultSpec::OnDatabase { .. }
             | FaultSpec::Promote { .. } => Vec::new(),
+        }
+    };
+}
+
+/// Borrows the fields `shard` and `database` of a fault on a shard, shared or mutably.
+macro_rules! shard_fields {
+    ($fault:expr) => {
+        match $fault {
+            FaultSpec::Split { shard, database, .. }
+            | FaultSpec::Merge { shard, database, .. }
+            | FaultSpec::SchemaChange { shard, database, .. }
+            | FaultSpec::Restore { shard, database, .. }
+            | FaultSpec::Switchover { shard, database, .. }
+            | FaultSpec::Rebuild { shard, database, .. }
+            | FaultSpec::LongTransaction { shard, database, .. } => Some((shard, database)),
+            _ => None,
         }
     };
 }
@@ -305,6 +333,14 @@ macro_rules! selectors {
 impl FaultSpec {
     /// Returns a plain-language description of the fault, for timelines and captions.
     pub fn describe(&self) -> String {
+        match self.database() {
+            Some(database) => text!("said.fault.on_database", fault = self.describe_action(), database),
+            None => self.describe_action(),
+        }
+    }
+
+    /// Describes the fault without the database that it names.
+    pub fn describe_action(&self) -> String {
         match self {
             FaultSpec::Crash { nodes, disk_lost } => {
                 text!("said.fault.crash", nodes = nodes.describe(), is_disk_lost = disk_lost)
@@ -363,14 +399,14 @@ impl FaultSpec {
             FaultSpec::RemoveVoter { node } => text!("said.fault.remove_voter", node),
             FaultSpec::LoadSpike { factor } => text!("said.fault.load_spike", factor),
             FaultSpec::HotKey { share } => text!("said.fault.hot_key", share = percent(*share)),
-            FaultSpec::Split { shard, at } => text!("said.fault.split", shard, at),
-            FaultSpec::Merge { shard, into } => text!("said.fault.merge", shard, into),
-            FaultSpec::SchemaChange { shard } => text!("said.fault.schema_change", shard),
-            FaultSpec::Switchover { shard } => text!("said.fault.switchover", shard),
-            FaultSpec::Rebuild { shard } => text!("said.fault.rebuild", shard),
-            FaultSpec::LongTransaction { shard } => text!("said.fault.long_transaction", shard),
-            FaultSpec::Restore { shard, back_ms: None } => text!("said.fault.restore", shard),
-            FaultSpec::Restore { shard, back_ms: Some(back) } => {
+            FaultSpec::Split { shard, at, .. } => text!("said.fault.split", shard, at),
+            FaultSpec::Merge { shard, into, .. } => text!("said.fault.merge", shard, into),
+            FaultSpec::SchemaChange { shard, .. } => text!("said.fault.schema_change", shard),
+            FaultSpec::Switchover { shard, .. } => text!("said.fault.switchover", shard),
+            FaultSpec::Rebuild { shard, .. } => text!("said.fault.rebuild", shard),
+            FaultSpec::LongTransaction { shard, .. } => text!("said.fault.long_transaction", shard),
+            FaultSpec::Restore { shard, back_ms: None, .. } => text!("said.fault.restore", shard),
+            FaultSpec::Restore { shard, back_ms: Some(back), .. } => {
                 text!("said.fault.restore.before", shard, seconds = back / 1e3)
             }
             FaultSpec::Poison { share } => text!("said.fault.poison", share = percent(*share)),
@@ -385,59 +421,37 @@ impl FaultSpec {
             FaultSpec::Leave { node } => text!("said.fault.leave", node),
             FaultSpec::Replace { node, by } => text!("said.fault.replace", node, by),
             FaultSpec::Promote { node } => text!("said.fault.promote", node),
-            FaultSpec::OnDatabase { database, fault } => {
-                text!("said.fault.on_database", fault = fault.describe(), database)
-            }
         }
     }
 
     /// Returns the fault's name in scenario files.
     pub fn name(&self) -> &'static str {
-        match self {
-            FaultSpec::Crash { .. } => "crash",
-            FaultSpec::Kill { .. } => "kill",
-            FaultSpec::Restart { .. } => "restart",
-            FaultSpec::Pause { .. } => "pause",
-            FaultSpec::SlowMachine { .. } => "slow_machine",
-            FaultSpec::SlowDisk { .. } => "slow_disk",
-            FaultSpec::Partition { .. } => "partition",
-            FaultSpec::OneWayCut { .. } => "one_way_cut",
-            FaultSpec::Loss { .. } => "loss",
-            FaultSpec::Delay { .. } => "delay",
-            FaultSpec::Duplication { .. } => "duplication",
-            FaultSpec::ClockSkew { .. } => "clock_skew",
-            FaultSpec::LoadSpike { .. } => "load_spike",
-            FaultSpec::HotKey { .. } => "hot_key",
-            FaultSpec::Split { .. } => "split",
-            FaultSpec::Merge { .. } => "merge",
-            FaultSpec::SchemaChange { .. } => "schema_change",
-            FaultSpec::Switchover { .. } => "switchover",
-            FaultSpec::Rebuild { .. } => "rebuild",
-            FaultSpec::LongTransaction { .. } => "long_transaction",
-            FaultSpec::Restore { .. } => "restore",
-            FaultSpec::Poison { .. } => "poison",
-            FaultSpec::CountingBug { .. } => "counting_bug",
-            FaultSpec::Recount {} => "recount",
-            FaultSpec::Rebalance {} => "rebalance",
-            FaultSpec::ScaleWorkers { .. } => "scale_workers",
-            FaultSpec::AddField { .. } => "add_field",
-            FaultSpec::Rename { .. } => "rename",
-            FaultSpec::Join { .. } => "join",
-            FaultSpec::Leave { .. } => "leave",
-            FaultSpec::Replace { .. } => "replace",
-            FaultSpec::Promote { .. } => "promote",
-            FaultSpec::Errors { .. } => "errors",
-            FaultSpec::ClockDrift { .. } => "clock_drift",
-            FaultSpec::ElectionTimeout { .. } => "election_timeout",
-            FaultSpec::RemoveVoter { .. } => "remove_voter",
-            FaultSpec::OnDatabase { fault, .. } => fault.name(),
+        self.into()
+    }
+
+    /// Returns the shard's number, from 1, if the fault acts on a shard.
+    pub fn shard(&self) -> Option<u16> {
+        shard_fields!(self).map(|(shard, _)| *shard)
+    }
+
+    /// Returns the key of the one database that a fault on a shard acts on, if it names one.
+    pub fn database(&self) -> Option<&str> {
+        shard_fields!(self)?.1.as_deref()
+    }
+
+    /// Restricts a fault on a shard to one database. Returns any other fault unchanged.
+    #[must_use]
+    pub fn on_database(mut self, key: &str) -> FaultSpec {
+        if let Some((_, database)) = shard_fields!(&mut self) {
+            *database = Some(key.to_string());
         }
+        self
     }
 
     /// Returns whether the fault is instantaneous, and so has no duration.
     pub fn is_instant(&self) -> bool {
         matches!(
-            self.without_database(),
+            self,
             FaultSpec::Restart { .. }
                 | FaultSpec::Recount {}
                 | FaultSpec::Rebalance {}
@@ -456,41 +470,12 @@ impl FaultSpec {
             FaultSpec::Split { shard, .. } | FaultSpec::Merge { shard, .. } => {
                 Some((AdminOperation::Move, *shard))
             }
-            FaultSpec::SchemaChange { shard } => Some((AdminOperation::SchemaChange, *shard)),
+            FaultSpec::SchemaChange { shard, .. } => Some((AdminOperation::SchemaChange, *shard)),
             FaultSpec::Restore { shard, .. } => Some((AdminOperation::Restore, *shard)),
             FaultSpec::Join { node } => Some((AdminOperation::Join, numbered(node))),
             FaultSpec::Leave { node } => Some((AdminOperation::Leave, numbered(node))),
             FaultSpec::Replace { by, .. } => Some((AdminOperation::Replace, numbered(by))),
-            FaultSpec::OnDatabase { fault, .. } => fault.operation(),
-            FaultSpec::Crash { .. }
-            | FaultSpec::Kill { .. }
-            | FaultSpec::Restart { .. }
-            | FaultSpec::Pause { .. }
-            | FaultSpec::SlowMachine { .. }
-            | FaultSpec::SlowDisk { .. }
-            | FaultSpec::Partition { .. }
-            | FaultSpec::OneWayCut { .. }
-            | FaultSpec::Loss { .. }
-            | FaultSpec::Delay { .. }
-            | FaultSpec::Duplication { .. }
-            | FaultSpec::ClockSkew { .. }
-            | FaultSpec::LoadSpike { .. }
-            | FaultSpec::HotKey { .. }
-            | FaultSpec::Poison { .. }
-            | FaultSpec::CountingBug { .. }
-            | FaultSpec::Recount {}
-            | FaultSpec::Rebalance {}
-            | FaultSpec::ScaleWorkers { .. }
-            | FaultSpec::AddField { .. }
-            | FaultSpec::Rename { .. }
-            | FaultSpec::Switchover { .. }
-            | FaultSpec::Rebuild { .. }
-            | FaultSpec::LongTransaction { .. }
-            | FaultSpec::Errors { .. }
-            | FaultSpec::ClockDrift { .. }
-            | FaultSpec::ElectionTimeout { .. }
-            | FaultSpec::RemoveVoter { .. }
-            | FaultSpec::Promote { .. } => None,
+            _ => None,
         }
     }
 

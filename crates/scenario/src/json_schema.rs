@@ -12,14 +12,8 @@ use std::collections::BTreeSet;
 
 /// Returns the JSON Schema of a scenario file.
 pub fn json_schema() -> Value {
-    let mut generator = SchemaSettings::draft2020_12().into_generator();
-    let additions = super::additions::schemas(&mut generator);
-    let mut schema = generator.into_root_schema_for::<Scenario>().to_value();
-    for (section, added) in additions {
-        for (name, setting) in added["properties"].as_object().into_iter().flatten() {
-            schema["$defs"][section]["properties"][name] = setting.clone();
-        }
-    }
+    let mut schema =
+        SchemaSettings::draft2020_12().into_generator().into_root_schema_for::<Scenario>().to_value();
     let mut known = BTreeSet::new();
     add_ranges(&mut schema, &Scenario::described(), &mut known);
     let description = "Where an editor finds this schema. Faultline does not read it.";

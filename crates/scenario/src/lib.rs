@@ -1,8 +1,7 @@
 //! The scenario file format: everything that a run starts from.
 //!
 //! - [`schema`] defines the format; its sections are in the `*_schema.rs` files. A setting's range is
-//!   declared at its field, and [`limits`] holds the shared ranges. New settings of released sections are
-//!   in `additions`.
+//!   declared at its field, and [`limits`] holds the shared ranges.
 //! - [`parse::parse`] reads a file, and [`validate`] checks the constraints between settings. Both return an
 //!   [`error::ScenarioError`].
 //! - [`design`] is the normalized form of a cluster, [`meaning`] says what its wires do, and [`names`] names
@@ -13,7 +12,6 @@
 //!   decides whether an edit changes a run.
 //! - [`file_checker`] validates the other JSON files, such as challenges.
 
-pub mod additions;
 pub mod aggregation;
 #[cfg(not(target_arch = "wasm32"))]
 mod choices;

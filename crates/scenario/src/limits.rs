@@ -26,6 +26,8 @@ pub const TIMEOUT_MS: Numbers = between(1.0, SPAN_MS_MAX);
 pub const SPAN_MS: Numbers = between(0.0, SPAN_MS_MAX);
 /// Allowed values for the interval of a periodic activity.
 pub const INTERVAL_MS: Numbers = between(1.0, INTERVAL_MS_MAX);
+/// VRRP's master-down interval. Its least value is three advertisements, one centisecond apart.
+pub const TAKEOVER_MS: Numbers = between(30.0, INTERVAL_MS.most);
 /// Allowed values for a pause or delay, which may be zero.
 pub const PAUSE_MS: Numbers = between(0.0, INTERVAL_MS_MAX);
 /// Allowed values for a lease's duration. A shorter lease would expire in transit.

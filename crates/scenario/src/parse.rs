@@ -10,7 +10,6 @@
 //! be read differently, raise `SCENARIO_VERSION` and migrate it in this file. Tests:
 //! `crates/scenario/tests/suite/scenario_errors.rs`, `crates/scenario/tests/suite/json_schema.rs`.
 
-use super::additions::Extensible;
 use super::document::{EXACT_MAX, ReadError, Step, at, line_of, parse_tree, read, read_closed};
 use super::draft::Draft;
 use super::drawn_defaults::written_out;
@@ -71,7 +70,7 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     if !tree["draft"].is_null() {
         // Read again, so that its numbers stay as they are written.
         let drawing = read(&tree["draft"]).map_err(|error| reworded(&error, json, tree))?;
-        let draft = Draft(drawing, scenario.added());
+        let draft = Draft(drawing);
         draft.validate(scenario.clusters.len())?;
         scenario.draft = Some(draft);
     }

@@ -7,10 +7,9 @@ use faultline_setting::{Settings, between};
 use serde::{Deserialize, Serialize};
 
 /// A content delivery network: caches near the users.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct CdnSection {
     /// The part's display name.
     #[serde(alias = "title")]
@@ -62,10 +61,9 @@ pub enum Redelivery {
 }
 
 /// A message queue.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct QueueSection {
     /// The part's display name.
     #[serde(alias = "title")]
@@ -113,10 +111,9 @@ pub struct QueueSection {
 }
 
 /// A search index.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct SearchIndexSection {
     /// The part's display name.
     #[serde(alias = "title")]
@@ -148,10 +145,9 @@ pub struct SearchIndexSection {
 }
 
 /// A payment or mail provider.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct ThirdPartySection {
     /// The part's display name.
     #[serde(alias = "title")]

@@ -10,12 +10,12 @@ use faultline_engine::Distribution;
 pub use faultline_ring::settings::ReadRepair;
 use faultline_setting::{Settings, characters, entries};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// A Dynamo-style store: equal nodes on a token ring, with quorums and gossip.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct RingSection {
     /// The ring's name, unique in the scenario.
     #[setting(default = "Gossip ring", range = characters(1, NAME_CHARS_MAX))]
@@ -206,6 +206,17 @@ pub struct RingSection {
     /// coordinator's own replica too.
     #[serde(skip_serializing_if = "LegDelays::is_empty")]
     pub legs: LegDelays,
+    /// A node that joins copies its rows from the other nodes before it answers reads. Otherwise it answers at once,
+    /// and has none of the earlier writes.
+    #[setting(default = true, label = "New nodes copy their rows first")]
+    #[serde(skip_serializing_if = "bool::clone")]
+    pub auto_bootstrap: bool,
+    /// The store's tables, as `CREATE TABLE` and `CREATE INDEX` statements. Comments give their sizes.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub tables: String,
+    /// For each named request, the statements that this store answers it with, in place of the request's steps.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub statements: BTreeMap<String, Vec<String>>,
 }
 
 impl RingSection {

@@ -3,7 +3,6 @@
 //!
 //! Unknown fields are errors. An omitted field takes the default that is declared at the field.
 
-use super::additions::plain_name;
 pub use super::cost_schema::*;
 pub use super::design_schema::*;
 use super::draft_schema::Draft;
@@ -31,10 +30,9 @@ use std::ops::Range;
 pub const SCENARIO_VERSION: u32 = 1;
 
 /// Everything that a run starts from: designs, workload, faults, checks and seed.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-#[setting(extensible)]
 pub struct Scenario {
     /// The version of the scenario format.
     #[setting(required, range = Numbers::ANY, keywords(serde_json::json!({"const": SCENARIO_VERSION})))]
@@ -430,9 +428,9 @@ pub enum ClusterSection {
 impl ClusterSection {
     pub fn name(&self) -> &str {
         match self {
-            ClusterSection::ShardedSql(sql) => plain_name(&sql.name),
-            ClusterSection::GossipRing(ring) => plain_name(&ring.name),
-            ClusterSection::Design(design) => plain_name(&design.name),
+            ClusterSection::ShardedSql(sql) => &sql.name,
+            ClusterSection::GossipRing(ring) => &ring.name,
+            ClusterSection::Design(design) => &design.name,
         }
     }
 

@@ -57,10 +57,9 @@ pub enum ModelMode {
 }
 
 /// Collectors, which receive the views that viewers report and write them to the event log.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct CollectorsSection {
     /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
@@ -110,10 +109,9 @@ pub struct CollectorsSection {
 }
 
 /// A partitioned, replicated event log, such as Kafka.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct LogSection {
     /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
@@ -243,10 +241,9 @@ pub enum WorkersTask {
 }
 
 /// Workers, which consume the events of a log or a queue.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct WorkersSection {
     /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
@@ -361,10 +358,9 @@ pub struct EnrichmentSection {
 }
 
 /// Readers, which answer queries about counted views (the read service).
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct ReadersSection {
     /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]
@@ -405,10 +401,9 @@ pub struct ReadersSection {
 }
 
 /// An object store, such as Amazon S3.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct ObjectStoreSection {
     /// The part's display name.
     #[serde(alias = "title", skip_serializing_if = "String::is_empty")]

@@ -1,7 +1,7 @@
 //! Lists every setting of the scenario format with its path, for sweeps and right-sizing.
 
 use super::drawn_defaults::written_out;
-use super::fault::{ScheduledFault, database};
+use super::fault::ScheduledFault;
 use super::json_schema::json_schema;
 use super::schema::Scenario;
 use faultline_setting::{Content, Ends, Field, Limits, Numbers, Settings, Shape, Type};
@@ -55,14 +55,7 @@ pub fn fault_settings() -> Vec<Setting> {
                         let default = default_of_fault(&schema, kind.name, field.name);
                         Setting { path: format!("{path}.{}", field.name), field: Field { default, ..field } }
                     };
-                    let database = database::ON_SHARDS.contains(&kind.name).then(|| Field {
-                        name: database::FIELD,
-                        of: <Option<String> as Settings>::described,
-                        range: None,
-                        default: None,
-                        words: faultline_setting::Words::new(database::HELP),
-                    });
-                    found.extend(fields.into_iter().chain(database).map(at));
+                    found.extend(fields.into_iter().map(at));
                 }
             }
         }

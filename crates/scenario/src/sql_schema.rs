@@ -9,6 +9,7 @@ pub use super::sql_upkeep_schema::*;
 use faultline_engine::Distribution;
 use faultline_setting::{Settings, above_zero, characters, entries, zero_or_one_of};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// Which servers of a shard answer reads.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, Settings)]
@@ -102,10 +103,9 @@ pub enum FencingMode {
 }
 
 /// A sharded SQL cluster.
-#[derive(Clone, Debug, PartialEq, Settings)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields, default)]
-#[setting(extensible)]
 pub struct SqlSection {
     /// The cluster's name, unique in the scenario.
     #[setting(default = "Sharded SQL", range = characters(1, NAME_CHARS_MAX))]
@@ -299,6 +299,12 @@ pub struct SqlSection {
     /// CPU time on a replica to apply one write from the primary; this limits how fast the replica can follow.
     #[setting(default = lognormal(0.3, 0.4), label = "Core time to apply a write")]
     pub apply_service: Distribution,
+    /// The store's tables, as `CREATE TABLE` and `CREATE INDEX` statements. Comments give their sizes.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub tables: String,
+    /// For each named request, the statements that this store answers it with, in place of the request's steps.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub statements: BTreeMap<String, Vec<String>>,
 }
 
 impl SqlSection {

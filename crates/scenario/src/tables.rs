@@ -5,7 +5,6 @@
 
 pub use crate::requests::are_statements;
 
-use crate::additions::Extensible;
 use crate::design::{Content, Design, Wire};
 use crate::kind::Kind;
 use crate::meaning::Meaning;
@@ -35,17 +34,11 @@ pub struct StoreTables {
 pub fn stores_of(design: &Design) -> Vec<StoreTables> {
     let store = |part: usize| {
         let (store, tables, statements) = match &design.parts[part].content {
-            Content::Database(sql) => {
-                let added = sql.added();
-                (store_of(sql), added.tables, added.statements)
-            }
-            Content::Ring(ring) => {
-                let added = ring.added();
-                (Store::Ring, added.tables, added.statements)
-            }
+            Content::Database(sql) => (store_of(sql), &sql.tables, &sql.statements),
+            Content::Ring(ring) => (Store::Ring, &ring.tables, &ring.statements),
             _ => return None,
         };
-        Some(StoreTables { part, store, tables, statements })
+        Some(StoreTables { part, store, tables: tables.clone(), statements: statements.clone() })
     };
     (0..design.parts.len()).filter_map(store).collect()
 }

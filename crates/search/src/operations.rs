@@ -26,7 +26,7 @@ const MEMBERS_MAX: usize = 3;
 fn is_operation(fault: &FaultSpec) -> bool {
     use FaultSpec::{Join, Leave, Merge, Replace, SchemaChange, Split, Switchover};
     matches!(
-        fault.without_database(),
+        fault,
         Join { .. }
             | Leave { .. }
             | Replace { .. }
@@ -115,19 +115,19 @@ pub(super) fn participants(setup: &SearchSetup, state: &State) -> Vec<Role> {
 /// Returns the nodes that take part in an operation, leaving out those that are like another.
 fn nodes_in(setup: &SearchSetup, run: &ClusterRun, operation: &Operation) -> Vec<NodeId> {
     let of_part = || setup.nodes().filter(|node| usize::from(setup.part(*node)) == operation.part);
-    let shards = match operation.fault.without_database() {
+    let shards = match &*operation.fault {
         FaultSpec::Join { node } | FaultSpec::Leave { node } | FaultSpec::Replace { by: node, .. } => {
             let mover = setup.directory.find(node);
             let members = of_part().filter(|node| Some(*node) != mover && run.could_answer(*node));
             return mover.into_iter().chain(members.take(MEMBERS_MAX)).collect();
         }
-        FaultSpec::Merge { shard, into } => vec![*shard, *into],
+        FaultSpec::Merge { shard, into, .. } => vec![*shard, *into],
         FaultSpec::Split { shard, .. } => {
             let shards = run.blueprint().maps[operation.part].iter().flat_map(|map| (1..).zip(&map.shards));
             let spares = shards.filter(|(_, entry)| entry.range.is_none()).map(|(number, _)| number);
             spares.chain([*shard]).collect()
         }
-        FaultSpec::Switchover { shard } | FaultSpec::SchemaChange { shard } => vec![*shard],
+        FaultSpec::Switchover { shard, .. } | FaultSpec::SchemaChange { shard, .. } => vec![*shard],
         _ => Vec::new(),
     };
     let takes_part = |node: &NodeId| match setup.post(*node) {

@@ -9,7 +9,7 @@ use faultline_cluster::run::{Bucket, ClusterRun};
 use faultline_engine::{FaultId, SimTime, Touched};
 use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
-use faultline_scenario::fault::{AdminOperation, FaultSpec};
+use faultline_scenario::fault::FaultSpec;
 use faultline_texts::{separator, text};
 
 /// Minimum factor by which p99 latency must rise during a fault for the slowdown to be reported.
@@ -224,7 +224,7 @@ fn mean(values: &[f32]) -> f32 {
 }
 
 fn is_switchover(fault: &FaultSpec) -> bool {
-    matches!(fault.without_database(), FaultSpec::Switchover { .. })
+    matches!(fault, FaultSpec::Switchover { .. })
 }
 
 /// Whether a fault is an operator's procedure, which ends by itself.

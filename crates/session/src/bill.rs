@@ -122,7 +122,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
         let stores_views = service.is_some_and(|service| service.processing.stored == Stored::Both);
         // A fault without a scheduled end needs an operator.
         let if_it_lasts = |incident| (!comes_back).then_some((incident, acts_on));
-        let work = match fault.fault.without_database() {
+        let work = match fault.fault {
             FaultSpec::Errors { .. } => if_it_lasts(Incident::MachineDown),
             FaultSpec::Crash { disk_lost: true, .. } => Some((Incident::DiskLost, acts_on)),
             FaultSpec::Crash { .. } | FaultSpec::Kill { .. } | FaultSpec::Pause { .. } => {
@@ -159,7 +159,6 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             | FaultSpec::Switchover { .. }
             | FaultSpec::Rebuild { .. }
             | FaultSpec::LongTransaction { .. }
-            | FaultSpec::OnDatabase { .. }
             | FaultSpec::Restore { .. } => None,
         };
         if let Some((incident, times)) = work {

@@ -4,7 +4,7 @@
 //! frame was drawn, so a slow page gets fewer frames instead of a longer queue. The clock is passed in, so
 //! that tests run the same driver.
 
-pub(crate) mod extensions;
+pub mod extensions;
 mod frame_updates;
 mod lane_support;
 mod recorded_traffic;
@@ -13,8 +13,6 @@ mod undo;
 
 pub use recorded_traffic::TrafficReader;
 
-use super::explanation::Explanation;
-use super::following::FollowedKey;
 use super::layout::layout;
 use super::protocol::{FromWorker, Steps, ToWorker};
 use super::redraw::{describe, keep};
@@ -98,12 +96,8 @@ pub struct Driver {
     sent: SentToPage,
     /// Whether explanations accompany each frame.
     pub(super) explains: bool,
-    /// The explanations of the latest frame, until [`responses`](crate::messages::responses) takes them.
-    pub(super) unsent_explanations: Option<Vec<Explanation>>,
     /// The key that the user has typed. Empty for the run's popular key.
     pub(super) typed_key: String,
-    /// The followed key in the latest frame, until [`responses`](crate::messages::responses) takes it.
-    pub(super) unsent_keys: Option<Vec<FollowedKey>>,
     /// The undo history. `None` until the page asks for it.
     steps: Option<Steps>,
 }
@@ -158,9 +152,7 @@ impl Driver {
             speed_meter: SpeedMeter::default(),
             sent: SentToPage::default(),
             explains: false,
-            unsent_explanations: None,
             typed_key: String::new(),
-            unsent_keys: None,
             steps: None,
         }
     }
@@ -252,6 +244,10 @@ impl Driver {
                 self.speed = speed;
                 self.owed_ns = 0.0;
                 self.dirty = true;
+                return Ok(Vec::new());
+            }
+            ToWorker::FollowKey(name) => {
+                self.follow_key(name);
                 return Ok(Vec::new());
             }
             _ => {}

@@ -16,6 +16,8 @@ pub use costs::{Bill, BillTable, CostBar, PriceLine};
 pub use figures::{Answers, Checked, Figures, ServiceFigures};
 pub use fixed::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
 
+use crate::explanation::Explanation;
+use crate::following::FollowedKey;
 use faultline_engine::Touched;
 use serde::{Deserialize, Serialize};
 
@@ -56,6 +58,10 @@ pub struct Frame {
     pub reset: bool,
     pub inspector: Option<Inspector>,
     pub bill: Option<Box<Bill>>,
+    /// What each fault has done so far, and the followed key in each design. Both are empty unless the driver
+    /// [explains its frames](crate::driver::Driver::explain_frames).
+    pub explanations: Vec<Explanation>,
+    pub keys: Vec<FollowedKey>,
 }
 
 /// A snapshot of one cluster for the page.

@@ -5,7 +5,7 @@
 //! what each fault did, and why.
 //!
 //! The [`driver`] runs a session for the page, and [`lanes`] spread it over several workers. The page speaks
-//! in [`messages`], which wrap the released [`protocol`], and its lazily loaded parts send [`question`]s. It
+//! the [`protocol`], and its lazily loaded parts send [`question`]s. It
 //! draws [`frame`]s, which [`frames`], [`layout`], [`bill`] and [`inspector`] build with [`answers`],
 //! [`conditions`] and [`titles`].
 //!
@@ -40,7 +40,6 @@ pub mod link;
 pub mod lookback;
 pub mod loss_words;
 pub mod measured;
-pub mod messages;
 mod naming;
 pub mod narrator;
 pub mod operation_words;

@@ -11,7 +11,6 @@ use faultline_describe::operation::{Failure, Wait};
 use faultline_engine::NodeId;
 use faultline_ring::event::RingEvent;
 use faultline_ring::ring_status::{Move, MoveEnd};
-use faultline_scenario::additions::Extensible;
 use faultline_scenario::fault::FaultSpec;
 use faultline_texts::{filled, separator, text};
 use std::rc::Rc;
@@ -20,7 +19,7 @@ use std::rc::Rc;
 fn skips_bootstrap(run: &ClusterRun, node: NodeId) -> bool {
     let ring = run.blueprint().design.ring_at(run.part_of(node));
     let is_join = |fault: &&Rc<InjectedFault>| matches!(&fault.spec, FaultSpec::Join { node: name } if run.blueprint().directory.find(name) == Some(node));
-    ring.is_some_and(|ring| !ring.added().auto_bootstrap)
+    ring.is_some_and(|ring| !ring.auto_bootstrap)
         && run.injected_faults().iter().rfind(is_join).is_some_and(|join| join.ended.is_none())
 }
 

@@ -1,11 +1,15 @@
-//! The released messages between the page and its worker. New ones go into [`messages`](crate::messages).
+//! The messages between the page and its workers, which travel as postcard bytes. None is ever stored.
 
 use super::command::{Command, LoggedCommand};
 use super::frame::{Frame, Layout};
+use super::lanes::order::lane_of;
 use super::measured::Measured;
+use super::request_figures::DesignRequests;
+use super::trace_view::{TraceAnswer, TraceQuestion};
 use faultline_board::History;
 use faultline_workload::recorded::KeyParts;
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 
 /// A message from the page to its worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -129,6 +133,29 @@ pub enum ToWorker {
         earlier: Option<Steps>,
         how: Resumption,
     },
+    /// Loads the code for traces in the background. It has no reply.
+    PrepareTraces,
+    Trace(TraceQuestion),
+    /// Asks for the figures of the named requests in the design with this index.
+    NamedRequests(u8),
+    /// Runs one job of hardening (JSON). The reply is an [`Answer::Worked`](crate::question::Answer::Worked).
+    Harden(String),
+    /// Follows the key of this name from the next frame on. An empty name stands for a popular key.
+    FollowKey(String),
+}
+
+impl ToWorker {
+    /// Returns which of a run's [`lanes`](crate::lanes) get this message directly, bypassing their leader.
+    pub fn direct_lanes(&self, lanes: usize) -> Range<usize> {
+        match self {
+            ToWorker::PrepareTraces => 0..lanes,
+            ToWorker::Trace(TraceQuestion { cluster, .. }) | ToWorker::NamedRequests(cluster) => {
+                let lane = lane_of(*cluster, lanes);
+                lane..lane + 1
+            }
+            _ => 0..0,
+        }
+    }
 }
 
 /// A run's undo history and its current state, with each state stored as a share link.
@@ -205,6 +232,8 @@ pub enum FromWorker {
     Followed(Vec<u8>),
     /// The undo history has changed. Sent only after [`Resume`](ToWorker::Resume).
     Steps(Steps),
+    Trace(Box<TraceAnswer>),
+    NamedRequests(DesignRequests),
 }
 
 /// The data that is needed to restore the design editor's drawing, including the parts that cannot run yet.

@@ -58,7 +58,9 @@ pub fn warnings(session: &Session) -> Vec<String> {
         }
         if let Some(unknown) = unknown_database(session, fault) {
             warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
-        } else if fault.is_on_shard() && directories().any(|directory| directory.commands(fault).len() > 1) {
+        } else if fault.shard().is_some()
+            && directories().any(|directory| directory.commands(fault).len() > 1)
+        {
             warnings.push(text!("said.every_database", fault = fault.describe()));
         } else if directories().all(|directory| directory.is_order_to_nobody(fault)) {
             let is_of_raft = matches!(fault, FaultSpec::RemoveVoter { .. });

@@ -18,9 +18,6 @@
 //!
 //! A variant with one value, such as `LeaseMs(f64)`, is annotated at the variant, as if it were a field of
 //! that name.
-//!
-//! `#[setting(extensible)]` on a struct is for the released sections of `faultline-scenario`. It implements
-//! `Serialize` and `Deserialize` too, and includes the settings that `additions/mod.rs` there adds to the section.
 
 use proc_macro::TokenStream;
 use proc_macro2::{Span, TokenStream as Tokens};
@@ -191,87 +188,21 @@ fn of_section(input: &DeriveInput, fields: &Fields) -> Result<Tokens> {
         }
     };
     let name = section.to_string();
-    let (mut checks, mut described) = (quote!(#(#checks)*), quote!(vec![#(#described),*]));
-    let mut serde = Tokens::new();
-    if is_extensible(&input.attrs)? {
-        checks = quote!(if !crate::additions::check(self, check) { #checks });
-        described = quote!(crate::additions::described::<Self>(#described));
-        serde = serde_with_additions(input, fields);
-    }
     Ok(quote! {
         #defaults
-        #serde
 
         impl ::faultline_setting::Settings for #section {
             #[allow(unused_variables)]
             fn check(&self, check: &mut ::faultline_setting::Check) {
-                #checks
+                #(#checks)*
             }
 
             #[cfg(not(target_arch = "wasm32"))]
             fn described() -> ::faultline_setting::Type {
-                ::faultline_setting::Type::section(#name, #described)
+                ::faultline_setting::Type::section(#name, vec![#(#described),*])
             }
         }
     })
-}
-
-/// Returns whether a struct has `#[setting(extensible)]`, which is the only key that a struct takes.
-fn is_extensible(attributes: &[Attribute]) -> Result<bool> {
-    let Some(attribute) = attributes.iter().find(|attribute| attribute.path().is_ident("setting")) else {
-        return Ok(false);
-    };
-    if attribute.parse_args::<Ident>()? != "extensible" {
-        return Err(syn::Error::new(attribute.span(), "expected `#[setting(extensible)]`"));
-    }
-    Ok(true)
-}
-
-/// Generates `Serialize` and `Deserialize` for an extensible section. serde derives the code for the struct's own
-/// fields from a private copy of its definition (<https://serde.rs/remote-derive.html>).
-fn serde_with_additions(input: &DeriveInput, fields: &Fields) -> Tokens {
-    let of_serde = |attributes: &[Attribute]| {
-        let own = attributes.iter().filter(|attribute| attribute.path().is_ident("serde"));
-        quote!(#(#own)*)
-    };
-    let fields = fields.iter().map(|field| {
-        let (attributes, name, ty) = (of_serde(&field.attrs), &field.ident, &field.ty);
-        quote!(#attributes #name: #ty)
-    });
-    let (section, name, attributes) = (&input.ident, input.ident.to_string(), of_serde(&input.attrs));
-    quote! {
-        const _: () = {
-            use ::core::result::Result;
-            use ::serde::{Deserialize, Deserializer, Serialize, Serializer};
-
-            #[derive(Serialize, Deserialize)]
-            #[serde(remote = #name, rename = #name, bound = "")]
-            #attributes
-            struct Definition { #(#fields),* }
-
-            impl crate::additions::OwnFields for #section {
-                fn serialize_own<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                    Definition::serialize(self, serializer)
-                }
-
-                fn deserialize_own<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                    Definition::deserialize(deserializer)
-                }
-            }
-
-            impl Serialize for #section {
-                fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-                    crate::additions::serialize(self, serializer)
-                }
-            }
-
-            impl<'de> Deserialize<'de> for #section {
-                fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-                    crate::additions::deserialize(deserializer)
-                }
-            }
-        };
-    }
 }
 
 /// Generates a `default_FIELD` function for each default of a type that has no `Default`, for use as in
@@ -297,10 +228,6 @@ fn of_kinds<'a>(input: &DeriveInput, variants: impl Iterator<Item = &'a Variant>
         let kind = &variant.ident;
         let name = Ident::new(&snake_case(&kind.to_string()), kind.span());
         let text = name.to_string();
-        if is_skipped(&variant.attrs) {
-            checks.push(quote!(#kinds::#kind { .. } => {}));
-            continue;
-        }
         let (check, words, content) = match &variant.fields {
             Fields::Unit => {
                 let Setting { words, .. } = Setting::new(&name, &syn::parse_quote!(()), &variant.attrs)?;
@@ -379,12 +306,6 @@ fn docs(attributes: &[Attribute]) -> String {
         _ => None,
     });
     lines.collect::<Vec<String>>().join(" ")
-}
-
-/// Returns whether a variant has `#[serde(skip)]`, so that no file can name it.
-fn is_skipped(attributes: &[Attribute]) -> bool {
-    let mut of_serde = attributes.iter().filter(|attribute| attribute.path().is_ident("serde"));
-    of_serde.any(|attribute| attribute.parse_args::<Ident>().is_ok_and(|word| word == "skip"))
 }
 
 /// Returns the name given by a field's `#[serde(rename)]`, if there is one.

@@ -9,7 +9,6 @@ use faultline_check::calls::Call;
 use faultline_check::import::{self, Format, ImportError, json_lines};
 use faultline_content::presets::{self, PRESETS, Preset};
 use faultline_file_kind::{Content, Kind as FileKind, Opened, content, recognise};
-use faultline_scenario::additions::plain_name;
 use faultline_scenario::design::as_drawn;
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::idle::Idle;
@@ -172,7 +171,7 @@ fn what_runs(scenario: Scenario) -> Result<Scenario, CommandError> {
 
 /// Returns a note on which drawn parts cannot run, and why, or `None` if all can. Fails if nothing can run.
 pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, CommandError> {
-    let Some(draft) = scenario.unfinished_drawing() else { return Ok(None) };
+    let Some(draft) = scenario.draft.as_ref() else { return Ok(None) };
     let why = scenario.draft_error().map_or_else(
         || "it is inside `draft`; open it on the page, or move its fields into the scenario".to_string(),
         |error| error.to_string(),
@@ -187,7 +186,7 @@ pub fn note_on_draft(scenario: &Scenario) -> Result<Option<String>, CommandError
         let idle: Vec<String> =
             idle.map(|part| format!("{} ({})", drawing.name(part.key), part.key)).collect();
         if !idle.is_empty() {
-            note.push_str(&format!("\nleft idle in {}: {}", plain_name(&design.name), idle.join(", ")));
+            note.push_str(&format!("\nleft idle in {}: {}", &design.name, idle.join(", ")));
         }
     }
     Ok(Some(note))

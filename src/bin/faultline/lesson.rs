@@ -10,7 +10,7 @@ use faultline_content::presets::{self, PRESETS};
 use faultline_learn::hand_in::printable;
 use faultline_learn::lesson::{LESSON_BYTES_MAX, Lesson};
 use faultline_learn::lessons::{self, Bundled, LESSONS};
-use faultline_learn::program::{ProgramFigure, html};
+use faultline_learn::program::html;
 use faultline_learn::review::{Remark, Review, Reviewer};
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::{self as scenario, Scenario};
@@ -162,10 +162,10 @@ pub fn check(options: &CheckOptions, bundled: &[Bundled]) -> Result<ExitCode, Co
     Ok(ExitCode::from(worst))
 }
 
-/// Runs a lesson's program figures, which the library's review cannot do without the interpreter.
+/// Runs a lesson's program figures, which the review in `faultline_learn` cannot do without the interpreter.
 fn check_programs(text: &str) -> Vec<Remark> {
     let mut remarks = Vec::new();
-    for figure in Lesson::parse(text).iter().flat_map(ProgramFigure::all_in) {
+    for figure in Lesson::parse(text).iter().flat_map(Lesson::programs) {
         for (number, case) in (1..).zip(&figure.cases) {
             let run = faultline_lab::play(&case.setup);
             remarks.extend(case.differences(&run).into_iter().map(|difference| Remark {
@@ -190,7 +190,7 @@ fn print_runs(path: &Path, json: bool) -> Result<(), CommandError> {
         None => input::text_up_to(path, LESSON_BYTES_MAX)?,
     };
     let (mut out, mut all) = (String::new(), Vec::new());
-    for figure in ProgramFigure::all_in(&super::pack::parsed(path, &text)?) {
+    for figure in super::pack::parsed(path, &text)?.programs() {
         for (number, case) in (1..).zip(&figure.cases) {
             let run = faultline_lab::play(&case.setup);
             let steps =

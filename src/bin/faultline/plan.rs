@@ -9,11 +9,11 @@ use super::{exercise, input, pack, site};
 use clap::Subcommand;
 use faultline_challenge::bundled::CHALLENGES;
 use faultline_exercise::Kind;
-use faultline_learn::activity::Activity;
 use faultline_learn::hand_in::{printable, seed_of};
 use faultline_learn::lab;
 use faultline_learn::lesson::{LESSON_BYTES_MAX, Lesson};
 use faultline_learn::lessons::LESSONS;
+use faultline_learn::plan::Work;
 use faultline_learn::plan::{Assigned, Item, PLAN_BYTES_MAX, PLANS, Plan};
 use faultline_learn::scorm;
 use faultline_learn::walkthroughs::WALKTHROUGHS;
@@ -174,27 +174,27 @@ fn describe(item: &Item, plan: &Path) -> Result<(String, u32), CommandError> {
             Err(unknown(what, name, names))
         }
     };
-    let (what, name, bundled) = match Activity::of(&item.work) {
-        Activity::Lesson(name) => ("lesson", name, LESSONS),
-        Activity::Walkthrough(name) => ("walkthrough", name, WALKTHROUGHS),
-        Activity::Exercises { kind, level, count } => {
+    let (what, name, bundled) = match &item.work {
+        Work::Lesson(name) => ("lesson", name, LESSONS),
+        Work::Walkthrough(name) => ("walkthrough", name, WALKTHROUGHS),
+        Work::Exercises { kind, level, count } => {
             let title = Kind::find(kind).map_or("", |kind| (kind.title)());
             return Ok((
-                format!("exercises: {title} ({count} at level {})", u8::from(level)),
+                format!("exercises: {title} ({count} at level {})", u8::from(*level)),
                 item.minutes(None),
             ));
         }
-        Activity::MockExam(count) => {
+        Work::MockExam(count) => {
             return Ok((format!("mock exam: {count} exercises"), item.minutes(None)));
         }
-        Activity::Lab(name) => {
+        Work::Lab(name) => {
             let (_, lab) = super::lab::read(&near(plan, "labs", name).unwrap_or(name.into()), &[])?;
             return Ok((format!("lab: {}", printable(&lab.title)), item.minutes(Some(lab.minutes))));
         }
-        Activity::Challenge(name) => {
+        Work::Challenge(name) => {
             return listed("challenge", name, CHALLENGES.iter().map(|one| one.name).collect());
         }
-        Activity::Interview(name) => {
+        Work::Interview(name) => {
             return listed("interview", name, QUESTIONS.iter().map(|(name, _)| *name).collect());
         }
     };

@@ -95,7 +95,7 @@ pub fn run(options: &RunOptions) -> Result<ExitCode, CommandError> {
         write_report(&session, directory, &report)?;
     }
     if options.json {
-        print(&format!("{}\n", report.detailed(&session).to_json()))?;
+        print(&format!("{}\n", report.to_json()))?;
     } else {
         let has_tables = options.all || !std::io::stdout().is_terminal();
         let text =

@@ -240,10 +240,15 @@ impl Directory {
     /// Translates a scenario's fault into an engine fault on this cluster's nodes. A restart is a kill that
     /// is lifted at once.
     pub fn resolve(&self, fault: &FaultSpec) -> FaultKind<Control> {
+        let everywhere = self.resolve_in_all_parts(fault);
+        match fault.database() {
+            Some(database) => self.within(self.parts.iter().position(|key| key == database), everywhere),
+            None => everywhere,
+        }
+    }
+
+    fn resolve_in_all_parts(&self, fault: &FaultSpec) -> FaultKind<Control> {
         match fault {
-            FaultSpec::OnDatabase { database, fault } => {
-                self.within(self.parts.iter().position(|key| key == database), self.resolve(fault))
-            }
             FaultSpec::Crash { nodes, disk_lost } => {
                 FaultKind::Crash { nodes: self.stoppable(nodes), disk_lost: *disk_lost }
             }
@@ -300,20 +305,20 @@ impl Directory {
                 begin: Control::Client(ClientControl::LoadFactorBegins(*factor)),
                 lift: Control::Client(ClientControl::LoadFactorEnds(*factor)),
             },
-            FaultSpec::Split { shard, at } => {
+            FaultSpec::Split { shard, at, .. } => {
                 let shard = shard.saturating_sub(1);
                 let (name_point, hash_point) = (name_point(at, 0), hash_point(at).unwrap_or(0));
                 self.admin(Admin::Split { shard, name_point, hash_point }, Admin::GiveUpMove)
             }
-            FaultSpec::Merge { shard, into } => {
+            FaultSpec::Merge { shard, into, .. } => {
                 let (shard, into) = (shard.saturating_sub(1), into.saturating_sub(1));
                 self.admin(Admin::Merge { shard, into }, Admin::GiveUpMove)
             }
-            FaultSpec::SchemaChange { shard } => {
+            FaultSpec::SchemaChange { shard, .. } => {
                 let shard = shard.saturating_sub(1);
                 self.admin(Admin::ChangeSchema { shard }, Admin::GiveUpSchemaChange { shard })
             }
-            FaultSpec::Switchover { shard } => {
+            FaultSpec::Switchover { shard, .. } => {
                 let begin = Admin::SwitchOver { shard: shard.saturating_sub(1) };
                 let is_of_shard = |slot: NodeSlot| matches!(slot.post, NodeRole::Mysql { shard: own, .. } if own == u32::from(*shard));
                 let nodes = self.nodes_where(|node, slot| {
@@ -321,16 +326,16 @@ impl Directory {
                 });
                 FaultKind::Control { nodes, begin: Control::Admin(begin), lift: Control::Nothing }
             }
-            FaultSpec::Rebuild { shard } => {
+            FaultSpec::Rebuild { shard, .. } => {
                 let begin = Admin::Rebuild { shard: shard.saturating_sub(1) };
                 self.broadcast(&[MYSQL], Control::Admin(begin), Control::Nothing)
             }
-            FaultSpec::LongTransaction { shard } => {
+            FaultSpec::LongTransaction { shard, .. } => {
                 let shard = shard.saturating_sub(1);
                 let transaction = |is_open| Control::Admin(Admin::LongTransaction { shard, is_open });
                 self.broadcast(&[MYSQL], transaction(true), transaction(false))
             }
-            FaultSpec::Restore { shard, back_ms } => {
+            FaultSpec::Restore { shard, back_ms, .. } => {
                 let shard = shard.saturating_sub(1);
                 let back = back_ms.map(SimDuration::from_ms_f64);
                 self.admin(Admin::Restore { shard, back }, Admin::GiveUpRestore { shard })

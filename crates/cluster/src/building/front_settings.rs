@@ -18,7 +18,6 @@ use faultline_front::gate::Limiting;
 use faultline_front::settings::{
     BalancerSettings, Behind, CacheSettings, Callee, HealthCheck, Publishing, Semantics,
 };
-use faultline_scenario::additions::Extensible;
 use faultline_scenario::design::{Content, Wire};
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::NodeRole;
@@ -87,7 +86,7 @@ pub(super) fn balancer_settings(plan: &Plan, part: usize, balancer: &BalancerSec
 /// Lets a node of a load balancer take over the addresses of its part's other nodes, if the part asks for that.
 pub(super) fn with_takeover(plan: &Plan, part: usize, node: NodeId, balancer: Balancer) -> Balancer {
     let Content::LoadBalancer(section) = &plan.design.parts[part].content else { return balancer };
-    let Some(failover_ms) = section.added().failover_ms.filter(|_| section.nodes > 1) else {
+    let Some(failover_ms) = section.failover_ms.filter(|_| section.nodes > 1) else {
         return balancer;
     };
     let calls = |role| {

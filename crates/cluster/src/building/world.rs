@@ -23,7 +23,6 @@ use faultline_ring::message::{
 };
 use faultline_ring::ring_node::RingNode;
 use faultline_ring::settings::RingSettings;
-use faultline_scenario::additions::Extensible;
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
@@ -379,7 +378,7 @@ fn role(plan: &Plan, (node, slot): (NodeId, NodeSlot), setups: &[Setup]) -> Role
         }
         (NodeRole::RingNode(number), Setup::Ring(settings)) => {
             let ring = plan.design.ring_at(usize::from(slot.part));
-            let auto_bootstrap = ring.is_none_or(|ring| ring.added().auto_bootstrap);
+            let auto_bootstrap = ring.is_none_or(|ring| ring.auto_bootstrap);
             let node = RingNode::new(Rc::clone(settings), number as u16 - 1);
             Role::Ring(Box::new(node.with_auto_bootstrap(auto_bootstrap)))
         }

@@ -10,7 +10,6 @@ use crate::measuring::injected::InjectedFault;
 use crate::measuring::trouble::Trouble;
 use faultline_engine::{NodeId, SimTime};
 use faultline_ledger::loss::{Loss, LossCause};
-use faultline_scenario::additions::Extensible;
 use faultline_scenario::design::Content;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
@@ -111,7 +110,7 @@ impl Diagnosis<'_> {
     /// its ranges.
     fn without_bootstrap(&self, part: usize, key: KeyId, window: Window) -> Option<Finding> {
         let view = self.view;
-        view.blueprint.design.ring_at(part).filter(|ring| !ring.added().auto_bootstrap)?;
+        view.blueprint.design.ring_at(part).filter(|ring| !ring.auto_bootstrap)?;
         let is_replica = |node: &NodeId| view.world.process(*node).is_read(key, *node);
         let new_replica = |(fault, join): (usize, &InjectedFault)| {
             let mut nodes = view.nodes_of(part).filter(|_| matches!(join.spec, FaultSpec::Join { .. }));
@@ -193,8 +192,7 @@ impl Diagnosis<'_> {
             LossCause::Retention | LossCause::Skipped | LossCause::DeadLetter => in_pipeline(),
             LossCause::Restore => {
                 let mut faults = self.faults_in(window.since_start());
-                let restore = faults
-                    .find(|(_, fault)| matches!(fault.spec.without_database(), FaultSpec::Restore { .. }));
+                let restore = faults.find(|(_, fault)| matches!(fault.spec, FaultSpec::Restore { .. }));
                 restore.map(|(fault, _)| fault).or_else(|| self.last_fault(&nodes, loss.at))
             }
             _ => self.last_fault(&nodes, loss.at).or_else(in_pipeline),

@@ -17,7 +17,7 @@ impl Diagnosis<'_> {
     /// that was waiting for it.
     pub(super) fn explain_fault(&self, hit: Hit, waiter: NodeId, window: Window) -> Finding {
         let Hit { fault, node, .. } = hit;
-        let spec = self.faults[fault].spec.without_database();
+        let spec = &self.faults[fault].spec;
         let Some(trouble) = hit.trouble else {
             let (mechanism, trouble) = match spec {
                 FaultSpec::Errors { .. } => (Mechanism::Errors, Trouble::Errors),

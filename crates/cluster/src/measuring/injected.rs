@@ -41,8 +41,7 @@ impl InjectedFault {
 
     /// Whether the fault is an operator's procedure, which ends by itself, and so at another time in each design.
     pub fn is_operation(&self) -> bool {
-        self.spec.operation().is_some()
-            || matches!(self.spec.without_database(), FaultSpec::Switchover { .. })
+        self.spec.operation().is_some() || matches!(self.spec, FaultSpec::Switchover { .. })
     }
 
     /// Whether the design has none of the nodes that the fault is aimed at.
@@ -114,7 +113,7 @@ impl InjectedFault {
 
     /// Whether the fault makes a node answer with errors, or is a command to it.
     pub(crate) fn commands(&self, view: ClusterView, node: NodeId) -> bool {
-        match (self.spec.without_database(), &self.kind) {
+        match (&self.spec, &self.kind) {
             // These are announced to other nodes as well.
             (FaultSpec::Promote { node: name } | FaultSpec::RemoveVoter { node: name }, _) => {
                 view.blueprint.directory.find(name) == Some(node)

@@ -42,13 +42,13 @@ enum Task {
 
 impl Task {
     fn of(fault: &FaultSpec) -> Option<Task> {
-        Some(match fault.without_database() {
+        Some(match fault {
             FaultSpec::Join { .. } => Task::Ring(Move::Join),
             FaultSpec::Leave { .. } => Task::Ring(Move::Leave),
             FaultSpec::Replace { .. } => Task::Ring(Move::Replace),
             FaultSpec::Split { .. } | FaultSpec::Merge { .. } => Task::RangeMove,
-            FaultSpec::Switchover { shard } => Task::Switchover(shard.saturating_sub(1)),
-            FaultSpec::SchemaChange { shard } => Task::SchemaChange(shard.saturating_sub(1)),
+            FaultSpec::Switchover { shard, .. } => Task::Switchover(shard.saturating_sub(1)),
+            FaultSpec::SchemaChange { shard, .. } => Task::SchemaChange(shard.saturating_sub(1)),
             FaultSpec::Restore { shard, .. } => Task::Restore(shard.saturating_sub(1)),
             _ => return None,
         })
@@ -272,7 +272,7 @@ impl Simulation {
     fn databases_meant_by(&self, fault: &FaultSpec) -> impl Iterator<Item = usize> {
         let design = &self.blueprint().design;
         design.databases().map(|(part, _)| part).filter(|part| {
-            fault.is_on_shard() && fault.database().is_none_or(|key| key == design.parts[*part].key)
+            fault.shard().is_some() && fault.database().is_none_or(|key| key == design.parts[*part].key)
         })
     }
 

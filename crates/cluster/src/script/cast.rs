@@ -91,6 +91,8 @@ impl Cast {
             ..Request::point(id, kind, key, self.payload_bytes)
         };
         let mut request = match &asked.verb {
+            // The catalog has the plan of a statement, which has no key.
+            Verb::Sql(_) => return None,
             Verb::Read => Request::point(id, OperationKind::Read, key, 0),
             Verb::ReadForUpdate if checking(blueprint, key) != Checking::Store => {
                 Request::point(id, OperationKind::Read, key, 0)

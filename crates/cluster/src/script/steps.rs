@@ -125,7 +125,10 @@ impl Runner {
                 }
             });
         let own: Vec<(usize, &Verb)> = own.collect();
-        let end = own.iter().position(|(_, verb)| !verb.has_key()).filter(|end| *own[*end].1 != Verb::Begin);
+        let end = own
+            .iter()
+            .position(|(_, verb)| verb.controls_transaction())
+            .filter(|end| *own[*end].1 != Verb::Begin);
         for (index, _) in &own[..end.map_or(0, |end| end + 1)] {
             self.results[*index].skipped_after = Some(failed);
         }

@@ -5,10 +5,10 @@ use super::folding::{Outline, in_plan};
 use super::labs;
 use super::notes::Note;
 use super::sheet::{Fingerprints, Remarks, Sheet};
-use crate::activity::Activity;
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
 use crate::lab::Programs;
+use crate::plan::Work;
 use crate::plan::submission::Submission;
 use crate::plan::{Assigned, Plan, lab_id};
 use faultline_exercise::{Answers, Field};
@@ -104,9 +104,9 @@ fn outline(plan: &Plan, assigned: &[Assigned]) -> Outline {
         let mut names: Vec<String> = exercises.map(|one| one.id.clone()).collect();
         for item in &section.items {
             let is_new = |id: &String| outline.sections.iter().all(|(_, names)| !names.contains(id));
-            match Activity::of(&item.work) {
-                Activity::Lab(name) => names.extend(Some(lab_id(name)).filter(is_new)),
-                Activity::Lesson(name) if !outline.lessons.iter().any(|known| known == name) => {
+            match &item.work {
+                Work::Lab(name) => names.extend(Some(lab_id(name)).filter(is_new)),
+                Work::Lesson(name) if !outline.lessons.iter().any(|known| known == name) => {
                     outline.lessons.push(name.to_string());
                     names.push(name.to_string());
                 }

@@ -8,11 +8,11 @@ use crate::markdown::{Piece, is_name, read, read_line};
 use crate::mistake::{Mistake, Problem};
 use crate::notation::Notation;
 use crate::prediction::{Ask, Choice, Prediction, Tolerance};
+use crate::program;
 use crate::question::Question;
 use crate::score::WEIGHT_MAX;
 use crate::task::{Attempt, Task};
 use crate::text::{Inline, Text};
-use crate::{program, program_block};
 use faultline_engine::random::bytes_hash;
 use faultline_exercise::{KINDS, Kind};
 use faultline_report::expression::Expression;
@@ -212,7 +212,12 @@ impl LessonBuilder {
             self.mistakes.push(Problem::Flaw(flaw.to_string()).at(line));
             return Some(Block::Text(Text::Code(content.to_string())));
         }
-        self.tried(program_block::encode(content, line))
+        let mut figure = self.tried(program::parser::parse(content, line))?;
+        if figure.id.is_empty() {
+            let earlier = self.blocks.iter().filter_map(Block::program).count();
+            figure.id = format!("{}-{}", program::KIND, earlier + 1);
+        }
+        Some(Block::Text(Text::Program(Box::new(figure))))
     }
 
     fn figure(&mut self, mut fields: Fields, line: usize) -> Option<Block> {

@@ -1,6 +1,5 @@
 //! One item of a study plan, and its JSON representation.
 
-use crate::activity::Activity;
 use crate::markdown::is_name;
 use faultline_exercise::{KINDS, Kind, Level};
 use faultline_scenario::error::UnknownName;
@@ -33,23 +32,21 @@ pub enum Work {
     /// An ungraded mock exam with this many exercises of the plan's kinds. Results are shown only at the end.
     MockExam(u32),
     Walkthrough(String),
-    /// A challenge, or a [lab](Work::lab): a new variant would break the matches of the library's users.
     Challenge(String),
     Interview(String),
+    Lab(String),
 }
 
 impl Item {
     /// Returns the item's estimated time in minutes. `listed` is the time that the site's index gives for a
     /// lesson or walkthrough.
     pub fn minutes(&self, listed: Option<u32>) -> u32 {
-        self.minutes.or(listed).unwrap_or(match Activity::of(&self.work) {
-            Activity::Exercises { kind, count, .. } => {
-                Kind::find(kind).map_or(0, |kind| kind.minutes * count)
-            }
-            Activity::MockExam(count) => 4 * count,
-            Activity::Lesson(_) => 10,
-            Activity::Walkthrough(_) | Activity::Challenge(_) => 15,
-            Activity::Interview(_) | Activity::Lab(_) => 45,
+        self.minutes.or(listed).unwrap_or(match &self.work {
+            Work::Exercises { kind, count, .. } => Kind::find(kind).map_or(0, |kind| kind.minutes * count),
+            Work::MockExam(count) => 4 * count,
+            Work::Lesson(_) => 10,
+            Work::Walkthrough(_) | Work::Challenge(_) => 15,
+            Work::Interview(_) | Work::Lab(_) => 45,
         })
     }
 }
@@ -61,30 +58,33 @@ impl From<Work> for Item {
 }
 
 impl Work {
-    pub fn lab(name: String) -> Work {
-        Activity::Lab(&name).to_work()
-    }
-
     /// Returns the lab's name, if the work is a lab.
     pub fn as_lab(&self) -> Option<&str> {
-        if let Activity::Lab(name) = Activity::of(self) { Some(name) } else { None }
+        if let Work::Lab(name) = self { Some(name) } else { None }
     }
 
     /// Returns a short label for the type of work, such as "Lesson".
     pub fn label(&self) -> String {
-        match Activity::of(self) {
-            Activity::Lesson(_) => text!("plan.lesson").to_string(),
-            Activity::Exercises { count, .. } | Activity::MockExam(count) => text!("plan.exercises", count),
-            Activity::Walkthrough(_) => text!("plan.walkthrough").to_string(),
-            Activity::Challenge(_) => text!("plan.challenge").to_string(),
-            Activity::Interview(_) => text!("plan.interview").to_string(),
-            Activity::Lab(_) => text!("plan.lab").to_string(),
+        match self {
+            Work::Lesson(_) => text!("plan.lesson").to_string(),
+            Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
+            Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
+            Work::Challenge(_) => text!("plan.challenge").to_string(),
+            Work::Interview(_) => text!("plan.interview").to_string(),
+            Work::Lab(_) => text!("plan.lab").to_string(),
         }
     }
 
     /// Returns the site folder and name of the item's file, or `None` for exercises, which are built in.
     pub fn file(&self) -> Option<(&'static str, &str)> {
-        Activity::of(self).file()
+        match self {
+            Work::Lesson(name) => Some(("lessons", name)),
+            Work::Walkthrough(name) => Some(("walkthroughs", name)),
+            Work::Challenge(name) => Some(("challenges", name)),
+            Work::Interview(name) => Some(("interviews", name)),
+            Work::Lab(name) => Some(("labs", name)),
+            Work::Exercises { .. } | Work::MockExam(_) => None,
+        }
     }
 }
 
@@ -147,23 +147,23 @@ impl TryFrom<Fields> for Item {
         }
         let (level, count) = (level.unwrap_or(Level::Exam), count.unwrap_or(3));
         let named = [
-            lesson.as_deref().map(Activity::Lesson),
-            exercise.as_deref().map(|kind| Activity::Exercises { kind, level, count }),
-            mock_exam.map(Activity::MockExam),
-            walkthrough.as_deref().map(Activity::Walkthrough),
-            challenge.as_deref().map(Activity::Challenge),
-            interview.as_deref().map(Activity::Interview),
-            lab.as_deref().map(Activity::Lab),
+            lesson.map(Work::Lesson),
+            exercise.map(|kind| Work::Exercises { kind, level, count }),
+            mock_exam.map(Work::MockExam),
+            walkthrough.map(Work::Walkthrough),
+            challenge.map(Work::Challenge),
+            interview.map(Work::Interview),
+            lab.map(Work::Lab),
         ];
         let mut named = named.into_iter().flatten();
-        let (Some(activity), None) = (named.next(), named.next()) else {
+        let (Some(work), None) = (named.next(), named.next()) else {
             return Err("an item has exactly one of `lesson`, `exercise`, `mock_exam`, `walkthrough`, `challenge`, `interview` and `lab`".to_string());
         };
-        match activity.file() {
+        match work.file() {
             Some((_, name)) if !is_name(name) => Err(format!(
                 "`{name:.60}` is not a valid name; use lower-case letters, digits and hyphens, without a file's ending"
             )),
-            _ => Ok(Item { work: activity.to_work(), minutes }),
+            _ => Ok(Item { work, minutes }),
         }
     }
 }
@@ -171,16 +171,16 @@ impl TryFrom<Fields> for Item {
 impl From<Item> for Fields {
     fn from(Item { work, minutes }: Item) -> Fields {
         let mut fields = Fields { minutes, ..Fields::default() };
-        match Activity::of(&work) {
-            Activity::Lesson(name) => fields.lesson = Some(name.into()),
-            Activity::Exercises { kind, level, count } => {
-                (fields.exercise, fields.level, fields.count) = (Some(kind.into()), Some(level), Some(count));
+        match work {
+            Work::Lesson(name) => fields.lesson = Some(name),
+            Work::Exercises { kind, level, count } => {
+                (fields.exercise, fields.level, fields.count) = (Some(kind), Some(level), Some(count));
             }
-            Activity::MockExam(count) => fields.mock_exam = Some(count),
-            Activity::Walkthrough(name) => fields.walkthrough = Some(name.into()),
-            Activity::Challenge(name) => fields.challenge = Some(name.into()),
-            Activity::Interview(name) => fields.interview = Some(name.into()),
-            Activity::Lab(name) => fields.lab = Some(name.into()),
+            Work::MockExam(count) => fields.mock_exam = Some(count),
+            Work::Walkthrough(name) => fields.walkthrough = Some(name),
+            Work::Challenge(name) => fields.challenge = Some(name),
+            Work::Interview(name) => fields.interview = Some(name),
+            Work::Lab(name) => fields.lab = Some(name),
         }
         fields
     }

@@ -9,7 +9,6 @@ use faultline_learn::grades::catalog::Catalog;
 use faultline_learn::hand_in::HandIn;
 use faultline_learn::lesson::{Block, Lesson};
 use faultline_learn::lessons::{self, LESSONS};
-use faultline_learn::program::ProgramFigure;
 use faultline_learn::task::Task;
 use faultline_learn::text::{Address, Inline, Text, lines, words};
 use faultline_learn::trial::Trial;
@@ -85,7 +84,7 @@ fn every_lesson_is_short_and_has_something_to_predict_to_reach_and_to_play_with(
         let rest = &rest[usize::from(has_opening)..];
         assert!((300..=700).contains(&word_count(rest)), "{name} has {} words", word_count(rest));
         let (programs, figures) = (
-            ProgramFigure::all_in(&lesson).count(),
+            lesson.programs().count(),
             rest.iter().filter(|block| matches!(block, Block::Figure(_))).count(),
         );
         assert!(figures <= 4 && (2..=5).contains(&(figures + programs)), "{name}");

@@ -10,7 +10,6 @@ use crate::site;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::frame::Layout;
-use faultline_session::messages::Request;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 
@@ -58,12 +57,12 @@ impl App {
 
     pub(super) fn ask(&mut self, question: Question) -> bool {
         self.question = (question, self.question != (question, true));
-        self.player.send_to_worker(Request::PrepareTraces);
+        self.player.send_to_worker(ToWorker::PrepareTraces);
         true
     }
 
     pub(super) fn follow_key(&mut self, name: String) -> bool {
-        self.player.send_to_worker(Request::FollowKey(name.clone()));
+        self.player.send_to_worker(ToWorker::FollowKey(name.clone()));
         if let Some((storage, run)) = site::session_storage().zip(self.player.run.as_ref()) {
             let _ = storage.set_item(&followed_key_item(&run.layout), &name);
         }
@@ -77,7 +76,7 @@ impl App {
             site::session_storage().and_then(|storage| storage.get_item(&followed_key_item(layout)).ok()?);
         self.typed_key = kept.unwrap_or_default();
         if !self.typed_key.is_empty() {
-            self.player.send_to_worker(Request::FollowKey(self.typed_key.clone()));
+            self.player.send_to_worker(ToWorker::FollowKey(self.typed_key.clone()));
         }
     }
 

@@ -6,37 +6,22 @@ use crate::running::Running;
 use crate::shared::Shared;
 use crate::{failure, gallery};
 use faultline_session::frame::{Frame, Layout};
-use faultline_session::messages::Response;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use std::rc::Rc;
 
 impl App {
-    pub(super) fn receive(&mut self, response: Response) -> bool {
-        match response {
-            Response::Released(message) => self.receive_released(message),
-            Response::Explanations(explanations) => {
-                self.player.keep_explanations(explanations);
-                false
-            }
-            Response::Keys(keys) => {
-                self.player.keep_keys(keys);
-                false
-            }
-            Response::NamedRequests(design) => {
+    pub(super) fn receive(&mut self, message: FromWorker) -> bool {
+        match message {
+            FromWorker::NamedRequests(design) => {
                 let others = self.requests.iter().filter(|other| other.cluster != design.cluster).cloned();
                 self.requests = Rc::new(others.chain([design.clone()]).collect());
                 true
             }
-            Response::Trace(trace) => {
-                self.trace = Some(Rc::new(trace));
+            FromWorker::Trace(trace) => {
+                self.trace = Some(trace.into());
                 true
             }
-        }
-    }
-
-    fn receive_released(&mut self, message: FromWorker) -> bool {
-        match message {
             // The playback worker is never asked for measurements or for reports on other runs.
             FromWorker::Ready
             | FromWorker::Followed(_)

@@ -33,7 +33,7 @@ use super::theme::Theme;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::frame::{Answers, Layout};
-use faultline_session::messages::{Request, Response};
+use faultline_session::protocol::FromWorker;
 use faultline_session::protocol::ToWorker;
 use faultline_session::question::Sight;
 use faultline_session::trace_view::TraceAnswer;
@@ -49,7 +49,7 @@ use yew::prelude::*;
 /// An event or command for the page's root component.
 pub enum Message {
     /// A message from the simulation worker.
-    WorkerEvent(Response),
+    WorkerEvent(FromWorker),
     WorkerFailed(String),
     /// The last state update from the worker has been drawn, so the worker may send the next.
     Drawn,
@@ -82,7 +82,7 @@ pub enum Message {
     /// Forwards a message to the simulation worker.
     Send(ToWorker),
     /// Forwards a request that does not change the run, such as one for a trace.
-    Query(Request),
+    Query(ToWorker),
     PlayOrPause,
     StepBack,
     StepEvent,

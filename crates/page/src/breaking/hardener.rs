@@ -3,8 +3,8 @@
 use super::fault_search::{WORKERS_MAX, done_in};
 use crate::worker_pool::{WorkerEvent, WorkerPool, pool_size};
 use faultline_harden::{Hardening, Request};
-use faultline_session::messages;
 use faultline_session::protocol::FromWorker;
+use faultline_session::protocol::ToWorker;
 use yew::Callback;
 
 pub struct Hardener {
@@ -71,7 +71,7 @@ impl Hardener {
             && let Some((ticket, job)) = self.hardening.take()
         {
             let job = serde_json::to_string(&job).expect("a job is JSON");
-            self.workers.submit(ticket, messages::Request::Harden(job));
+            self.workers.submit(ticket, ToWorker::Harden(job));
         }
     }
 }

@@ -155,7 +155,8 @@ impl ByHand {
             _ => true,
         };
         // Until a transaction has been used, Begin is listed under "More".
-        let is_in_head = |verb: &&Verb| !verb.has_key() && (figure.is_some() || script.has_transactions());
+        let is_in_head =
+            |verb: &&Verb| verb.controls_transaction() && (figure.is_some() || script.has_transactions());
         let (in_head, verbs): (Vec<&Verb>, Vec<&Verb>) = open
             .verbs
             .get(client)
@@ -187,7 +188,7 @@ impl ByHand {
                 Verb::Begin => (text!("hand.begin"), Some(Verb::Begin)),
                 Verb::Commit => (text!("hand.commit"), Some(Verb::Commit)),
                 Verb::Abort => (text!("hand.abort"), Some(Verb::Abort)),
-                Verb::Read | Verb::Range(_) => (text!("hand.read"), Some(Verb::Read)),
+                Verb::Read | Verb::Range(_) | Verb::Sql(_) => (text!("hand.read"), Some(Verb::Read)),
             };
             let request = verb.zip(keys.get(self.key).or(keys.first())).filter(|_| !waits);
             self.button_for(

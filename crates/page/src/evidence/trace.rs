@@ -11,7 +11,7 @@ use crate::site;
 use crate::view::View;
 use faultline_session::explanation::Reason;
 use faultline_session::frame::Layout;
-use faultline_session::messages::Request;
+use faultline_session::protocol::ToWorker;
 use faultline_session::trace_view::{Row, TraceAnswer, TraceQuestion, Waterfall};
 use faultline_session::tracing::Example;
 use faultline_texts::text;
@@ -88,7 +88,7 @@ fn Follower(props: &TracePanel) -> Html {
     let fast = use_memo((), |()| FastLayer::new(Callback::noop()));
     let question = TraceQuestion { cluster: props.cluster, example: chosen.0, is_write: chosen.1, request };
     let send = props.send.clone();
-    use_effect_with(question, move |question| send.emit(Message::Query(Request::Trace(*question))));
+    use_effect_with(question, move |question| send.emit(Message::Query(ToWorker::Trace(*question))));
     let answer = props.answer.as_deref().filter(|answer| answer.question == question);
     let (cluster, layout) = (props.cluster, &props.layout);
     let design =

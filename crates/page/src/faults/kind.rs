@@ -295,23 +295,23 @@ impl Kind {
             })
             .with(percent(text!("faults.how-many-twice"), &[5.0, 20.0, 50.0], 20.0)),
             Kind::Split => ask(text!("faults.split-about"), TargetKind::Given, |draft, _| {
-                Ok(FaultSpec::Split { shard: draft.amount as u16, at: draft.from.clone() })
+                Ok(FaultSpec::Split { shard: draft.amount as u16, at: draft.from.clone(), database: None })
             })
             .with(shard())
             .at(text!("faults.from-where"), &["D", "G", "J", "N", "Q", "T", "80"], "N"),
             Kind::Merge => ask(text!("faults.merge-about"), TargetKind::Given, |draft, _| {
                 let into = draft.from.parse().map_err(|_| text!("faults.choose-into"))?;
-                Ok(FaultSpec::Merge { shard: draft.amount as u16, into })
+                Ok(FaultSpec::Merge { shard: draft.amount as u16, into, database: None })
             })
             .with(shard())
             .at(text!("faults.into-which"), &["1", "2", "3", "4"], "2"),
             Kind::SchemaChange => ask(text!("faults.schema-change-about"), TargetKind::Given, |draft, _| {
-                Ok(FaultSpec::SchemaChange { shard: draft.amount as u16 })
+                Ok(FaultSpec::SchemaChange { shard: draft.amount as u16, database: None })
             })
             .with(shard()),
             Kind::Restore => ask(text!("faults.restore-about"), TargetKind::Given, |draft, _| {
                 let back_ms = draft.from.parse().ok().map(|seconds: u32| f64::from(seconds) * 1e3);
-                Ok(FaultSpec::Restore { shard: draft.amount as u16, back_ms })
+                Ok(FaultSpec::Restore { shard: draft.amount as u16, back_ms, database: None })
             })
             .with(shard())
             .at(text!("faults.how-far-back"), &["newest", "1", "5", "10", "30"], "newest"),
@@ -331,18 +331,18 @@ impl Kind {
             })
             .lasting(DefaultDuration::NotAtAll),
             Kind::Switchover => ask(text!("faults.switchover-about"), TargetKind::Given, |draft, _| {
-                Ok(FaultSpec::Switchover { shard: draft.amount as u16 })
+                Ok(FaultSpec::Switchover { shard: draft.amount as u16, database: None })
             })
             .with(shard())
             .lasting(DefaultDuration::NotAtAll),
             Kind::Rebuild => ask(text!("faults.rebuild-about"), TargetKind::Given, |draft, _| {
-                Ok(FaultSpec::Rebuild { shard: draft.amount as u16 })
+                Ok(FaultSpec::Rebuild { shard: draft.amount as u16, database: None })
             })
             .with(shard())
             .lasting(DefaultDuration::NotAtAll),
             Kind::LongTransaction => {
                 ask(text!("faults.long-transaction-about"), TargetKind::Given, |draft, _| {
-                    Ok(FaultSpec::LongTransaction { shard: draft.amount as u16 })
+                    Ok(FaultSpec::LongTransaction { shard: draft.amount as u16, database: None })
                 })
                 .with(shard())
             }

@@ -36,7 +36,6 @@ use faultline_scenario::script::Step;
 use faultline_scenario::{Scenario, document, parse};
 use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::frame::{FaultFrame, Frame, Layout};
-use faultline_session::messages::Response;
 use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_session::titles::Titles;
 use faultline_sweep::path::resolve;
@@ -122,7 +121,7 @@ pub enum FigureMessage {
     Forgotten,
     /// The figure's scenario has loaded. It is `None` for a figure that plays a share link.
     Read(Box<Result<Option<Scenario>, String>>),
-    WorkerEvent(Response),
+    WorkerEvent(FromWorker),
     Failed(String),
     /// The last state update from the worker has been drawn, so the worker may send the next.
     Drawn,
@@ -249,10 +248,7 @@ impl Component for WithTraffic {
             FigureMessage::Seen(is_seen) => self.see(props, is_seen),
             FigureMessage::Forgotten => self.player.stop(),
             FigureMessage::Read(scenario) => self.open(props, *scenario),
-            FigureMessage::WorkerEvent(Response::Released(incoming)) => self.receive(props, incoming),
-            FigureMessage::WorkerEvent(Response::Explanations(all)) => self.player.keep_explanations(all),
-            FigureMessage::WorkerEvent(Response::Keys(all)) => self.player.keep_keys(all),
-            FigureMessage::WorkerEvent(_) => {}
+            FigureMessage::WorkerEvent(incoming) => self.receive(props, incoming),
             FigureMessage::Failed(details) => {
                 self.player.stop();
                 self.problem = Some(text!("figure.broke", details));
@@ -440,6 +436,8 @@ impl WithTraffic {
             // A figure requests none of these.
             FromWorker::Ready
             | FromWorker::Followed(_)
+            | FromWorker::Trace(_)
+            | FromWorker::NamedRequests(_)
             | FromWorker::Redrawn(_)
             | FromWorker::Measured(_)
             | FromWorker::Recorded { .. }

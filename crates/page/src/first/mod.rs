@@ -9,7 +9,6 @@ use crate::{gallery, route, site, theme};
 use faultline_learn::first_minute::{FirstMinute, told};
 use faultline_session::command::Command;
 use faultline_session::frame::Layout;
-use faultline_session::messages::Response;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use gloo::events::EventListener;
@@ -31,7 +30,7 @@ impl View for FirstPage {
 
 pub enum Act {
     Read(Result<Files, String>),
-    WorkerEvent(Response),
+    WorkerEvent(FromWorker),
     Failed(String),
     Drawn,
     ThemeChanged,
@@ -105,8 +104,7 @@ impl Component for First {
                 return false;
             }
             Act::ThemeChanged => self.player.change_colours(),
-            Act::WorkerEvent(Response::Released(incoming)) => return self.receive(incoming),
-            Act::WorkerEvent(_) => return false,
+            Act::WorkerEvent(incoming) => return self.receive(incoming),
             Act::Press => self.press(),
         }
         true

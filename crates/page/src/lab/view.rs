@@ -201,7 +201,7 @@ impl StepPage {
     /// Renders a link to the homework that has this lab, or else to a plan of only this lab. Both save a submission.
     pub fn hand_in_link(&self) -> Html {
         let mut plan = Plan::new(&format!("lab-{}", self.lab.name), &self.lab.file.title);
-        plan.sections[0].items.push(Work::lab(self.lab.name.clone()).into());
+        plan.sections[0].items.push(Work::Lab(self.lab.name.clone()).into());
         html! { if let Ok(link) = plan.to_link() { <ToSubmission work={plan.sections[0].items[0].work.clone()} otherwise={format!("#/plan/{link}")} /> } }
     }
 }

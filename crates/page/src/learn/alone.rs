@@ -19,7 +19,7 @@ impl Learn {
     pub fn figure_alone(&self, open: &Open, id: &str) -> Html {
         let lesson = &open.lesson;
         let back = html! { <a href={format!("#/learn/{}", open.name)}>{ lesson.heading().to_string() }</a> };
-        let programs = Vec::from_iter(open.programs.values());
+        let programs = Vec::from_iter(open.lesson.programs());
         let ids = Vec::from_iter(
             open.figures
                 .iter()

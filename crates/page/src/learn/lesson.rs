@@ -135,7 +135,7 @@ impl Learn {
     fn block(&self, open: &Open, place: usize, block: &Block) -> Html {
         let send = &self.send;
         let content = match block {
-            Block::Text(_) if let Some(figure) = open.programs.get(&place) => {
+            _ if let Some(figure) = block.program() => {
                 let shown = Shown::Steps(Some(alone::address(&open.name, &figure.id)));
                 html! { <div class={presenter::PRESENTABLE} tabindex="-1">{ presenter::exit_button() }{ program(figure.clone(), shown) }</div> }
             }
@@ -158,7 +158,7 @@ impl Learn {
                 </details>
             },
         };
-        let is_wide = matches!(block, Block::Figure(_)) || open.programs.contains_key(&place);
+        let is_wide = matches!(block, Block::Figure(_)) || block.program().is_some();
         html! { <div key={place} class={classes!("block", is_wide.then_some("wide"))}>{ content }</div> }
     }
 

@@ -9,8 +9,6 @@ use faultline_engine::SimDuration;
 use faultline_learn::figure::{Control, Figure};
 use faultline_learn::lesson::Lesson;
 use faultline_learn::prediction::{Predicted, Prediction};
-use faultline_learn::program::ProgramFigure;
-use faultline_learn::program_block;
 use faultline_learn::task::Attempt;
 use faultline_scenario::{self as scenario, document::parse_tree};
 use faultline_search::{Finding, SearchRequest};
@@ -26,8 +24,6 @@ pub struct Open {
     pub lesson: Rc<Lesson>,
     /// The lesson's figures, in order.
     pub figures: Vec<FigureState>,
-    /// The figures that run a program, by the places of their blocks.
-    pub programs: BTreeMap<usize, ProgramFigure>,
     pub progress: Progress,
     /// Whether the progress could be saved in the browser.
     pub is_kept: bool,
@@ -86,7 +82,6 @@ impl Open {
         let mut progress = Progress::in_lesson(name, &lesson);
         progress.show_solutions(&lesson);
         Open {
-            programs: program_block::figures(&lesson).collect(),
             name: name.to_string(),
             figures: lesson.figures().enumerate().map(live).collect(),
             progress,

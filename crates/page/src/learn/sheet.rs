@@ -13,7 +13,6 @@ use crate::view::View;
 use faultline_learn::figure::{Figure, Part};
 use faultline_learn::lesson::{Block, Lesson, LiveFigure as Written};
 use faultline_learn::prediction::{Ask, Choice, Predicted, Prediction};
-use faultline_learn::program::ProgramFigure;
 use faultline_learn::text::{Inline, Text};
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
@@ -152,9 +151,9 @@ impl Printed {
             };
             let (kind, weight, question, content) = match block {
                 Block::Text(_) if hides => return Html::default(),
-                Block::Text(_) if let Some(figure) = ProgramFigure::in_block(block) => {
+                _ if let Some(figure) = block.program() => {
                     return super::words::program(
-                        figure,
+                        figure.clone(),
                         if self.has_answers { Shown::Whole } else { Shown::Questions },
                     );
                 }

@@ -17,7 +17,6 @@ use crate::theme::{self, Colours};
 use clock::Clock;
 use cluster_canvas::ClusterCanvas;
 use faultline_picture::Cards;
-use faultline_session::following::FollowedKey;
 use faultline_session::frame::Frame;
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
@@ -112,7 +111,7 @@ impl FastLayer {
     }
 
     /// Shows an update from the worker, and requests the next once this one has been drawn.
-    pub fn show(&self, frame: &Frame, keys: &[FollowedKey]) {
+    pub fn show(&self, frame: &Frame) {
         let now_ms = now_ms();
         let mut inner = self.0.borrow_mut();
         let speed = if frame.reached_speed > 0.0 { frame.reached_speed } else { frame.speed };
@@ -121,7 +120,7 @@ impl FastLayer {
             inner.cluster_canvas(cluster as u8).update(of_cluster, frame.time_ns, speed, frame.reset, now_ms);
         }
         let is_moving = frame.playing && frame.leads_to_ns.is_none() && !inner.little_motion;
-        keys.iter().for_each(|key| inner.cluster_canvas(key.cluster).follow(key, is_moving, now_ms));
+        frame.keys.iter().for_each(|key| inner.cluster_canvas(key.cluster).follow(key, is_moving, now_ms));
         inner.frame_came_ms = Some(now_ms);
         inner.schedule();
     }

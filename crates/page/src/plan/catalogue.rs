@@ -2,7 +2,6 @@
 
 use crate::learn::{Entry, read_index};
 use faultline_exercise::Kind;
-use faultline_learn::activity::Activity;
 use faultline_learn::plan::{Item, Work};
 use faultline_texts::text;
 
@@ -29,13 +28,13 @@ impl Catalogue {
     }
 
     fn entry(&self, work: &Work) -> Option<&Entry> {
-        let list = match Activity::of(work) {
-            Activity::Lesson(_) => &self.lessons,
-            Activity::Walkthrough(_) => &self.walkthroughs,
-            Activity::Lab(_) => &self.labs,
-            Activity::Challenge(_) => &self.challenges,
-            Activity::Interview(_) => &self.interviews,
-            Activity::Exercises { .. } | Activity::MockExam(_) => return None,
+        let list = match work {
+            Work::Lesson(_) => &self.lessons,
+            Work::Walkthrough(_) => &self.walkthroughs,
+            Work::Lab(_) => &self.labs,
+            Work::Challenge(_) => &self.challenges,
+            Work::Interview(_) => &self.interviews,
+            Work::Exercises { .. } | Work::MockExam(_) => return None,
         };
         let (_, name) = work.file()?;
         list.iter().find(|entry| entry.name() == name)

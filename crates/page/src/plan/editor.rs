@@ -196,7 +196,7 @@ impl Editing<'_> {
             .into_iter()
             .map(|(title, entries)| (title, entries.iter().flat_map(lesson).collect()));
         let groups = groups.chain([
-            (text!("labs.title"), named(labs, Work::lab)),
+            (text!("labs.title"), named(labs, Work::Lab)),
             (text!("walk.title"), named(walkthroughs, Work::Walkthrough)),
             (text!("gallery.challenges"), named(challenges, Work::Challenge)),
             (text!("header.interview"), named(interviews, Work::Interview)),

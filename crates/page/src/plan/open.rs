@@ -6,7 +6,6 @@ use super::progress::PlanProgress;
 use crate::learn::progress::Progress;
 use crate::learn::{duration, read_lesson};
 use crate::{gallery, site, storage};
-use faultline_learn::activity::Activity;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::{Item, Plan, Work};
 use faultline_texts::{text, with_readable_error};
@@ -56,13 +55,13 @@ impl OpenPlan {
     }
 
     pub fn address_of(&self, index: usize, item: &Item) -> String {
-        match Activity::of(&item.work) {
-            Activity::Lesson(name) => format!("#/learn/{name}"),
-            Activity::Walkthrough(name) => format!("#/walkthrough/{name}"),
-            Activity::Lab(name) => format!("#/lab/{name}"),
-            Activity::Challenge(name) => format!("#/challenge/{name}"),
-            Activity::Interview(name) => format!("#/interview/{name}"),
-            Activity::Exercises { .. } | Activity::MockExam(_) => format!("{}/{}", self.address(), index + 1),
+        match &item.work {
+            Work::Lesson(name) => format!("#/learn/{name}"),
+            Work::Walkthrough(name) => format!("#/walkthrough/{name}"),
+            Work::Lab(name) => format!("#/lab/{name}"),
+            Work::Challenge(name) => format!("#/challenge/{name}"),
+            Work::Interview(name) => format!("#/interview/{name}"),
+            Work::Exercises { .. } | Work::MockExam(_) => format!("{}/{}", self.address(), index + 1),
         }
     }
 

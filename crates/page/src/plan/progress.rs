@@ -7,7 +7,6 @@ use crate::learn::framed;
 use crate::learn::progress::Progress;
 use crate::study::random_seed;
 use crate::{challenge, storage, walkthrough};
-use faultline_learn::activity::Activity;
 use faultline_learn::hand_in::seed_of;
 
 use faultline_learn::plan::{Assigned, Plan, Work};
@@ -126,14 +125,14 @@ impl PlanProgress {
                 (None, Some(first)) => first.id.clone(),
                 (None, None) => "exam".to_string(),
             };
-            let is_finished = match Activity::of(work) {
-                Activity::Lesson(name) => Progress::of(name).is_done(),
-                Activity::Exercises { .. } => verdicts.len() == own.len(),
-                Activity::MockExam(_) => self.has_finished_exam,
-                Activity::Walkthrough(name) => walkthrough::is_read(name),
-                Activity::Lab(name) => LabWork::of(name).is_done,
-                Activity::Challenge(name) => challenge::won::is_won(name),
-                Activity::Interview(name) => storage::read::<Value>(&format!("faultline-interview-{name}"))
+            let is_finished = match work {
+                Work::Lesson(name) => Progress::of(name).is_done(),
+                Work::Exercises { .. } => verdicts.len() == own.len(),
+                Work::MockExam(_) => self.has_finished_exam,
+                Work::Walkthrough(name) => walkthrough::is_read(name),
+                Work::Lab(name) => LabWork::of(name).is_done,
+                Work::Challenge(name) => challenge::won::is_won(name),
+                Work::Interview(name) => storage::read::<Value>(&format!("faultline-interview-{name}"))
                     .is_some_and(|kept| kept["phase"] == "verdict"),
             };
             let right_of = (!verdicts.is_empty())

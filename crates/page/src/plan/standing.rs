@@ -4,7 +4,6 @@ use super::OpenPlan;
 use super::progress::PlanProgress;
 use crate::lab::{LabWork, read_lab};
 use crate::learn::progress::{Achieved, Progress};
-use faultline_learn::activity::Activity;
 use faultline_learn::lab::LabFile;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::{Assigned, Work};
@@ -49,16 +48,14 @@ impl Graded {
             Achieved { done: verdict.is_some().into(), parts: 1, score }
         };
         let row = |(index, work): (usize, &Work)| {
-            let achieved = match Activity::of(work) {
-                Activity::Exercises { .. } => {
-                    assigned.iter().filter(|one| one.item == index).map(exercise).sum()
-                }
+            let achieved = match work {
+                Work::Exercises { .. } => assigned.iter().filter(|one| one.item == index).map(exercise).sum(),
                 _ if plan.items().take(index).any(|earlier| earlier.work == *work) => return None,
-                Activity::Lesson(name) => {
+                Work::Lesson(name) => {
                     let (_, lesson) = self.lessons.iter().find(|(other, _)| other == name)?;
                     Progress::in_lesson(name, lesson).achieved(lesson)
                 }
-                Activity::Lab(name) => {
+                Work::Lab(name) => {
                     let (_, lab) = self.labs.iter().find(|(other, _)| other == name)?;
                     let own = LabWork::of(name);
                     let steps = lab.steps.iter().map(|step| (step.weight, own.passes(step)));

@@ -9,7 +9,6 @@ use crate::learn::progress::Achieved;
 use crate::learn::progress::{self, Progress};
 use crate::learn::replay::{Replayed, hand_in_of};
 use crate::study::use_loaded;
-use faultline_learn::activity::Activity;
 use faultline_learn::hand_in::STUDENT_CHARS_MAX;
 use faultline_learn::plan::Work;
 use faultline_learn::plan::submission::Submission;
@@ -114,10 +113,10 @@ fn standing(graded: &Graded) -> Html {
     let row = |(index, Achieved { done, parts, .. }): &(usize, Achieved)| {
         let item = open.plan.items().nth(*index)?;
         let left = parts - done;
-        let what = match Activity::of(&item.work) {
-            Activity::Lesson(_) => text!("plan.missing.lesson", left, parts),
-            Activity::Exercises { .. } => text!("plan.missing.exercises", left, parts),
-            Activity::Lab(_) => text!("plan.missing.lab", left, parts),
+        let what = match &item.work {
+            Work::Lesson(_) => text!("plan.missing.lesson", left, parts),
+            Work::Exercises { .. } => text!("plan.missing.exercises", left, parts),
+            Work::Lab(_) => text!("plan.missing.lab", left, parts),
             _ => return None,
         };
         Some(

@@ -5,7 +5,7 @@ use crate::app::{Message, Popup};
 use crate::view::View;
 use faultline_session::explanation::{Explanation, Reason};
 use faultline_session::frame::Severity;
-use faultline_session::messages::Request;
+use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -50,7 +50,7 @@ impl View for Explanations {
             }
         };
         let onpointerenter =
-            self.send.as_ref().map(|send| send.reform(|_| Message::Query(Request::PrepareTraces)));
+            self.send.as_ref().map(|send| send.reform(|_| Message::Query(ToWorker::PrepareTraces)));
         html! {
             // Scrollable regions must be reachable by keyboard.
             <div class="explanations" tabindex="0" role="group" aria-label={text!("explanation.title")} {onpointerenter}>

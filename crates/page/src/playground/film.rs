@@ -7,10 +7,7 @@ use crate::download::download_bytes;
 use crate::view::View;
 use crate::worker_link::WorkerLink;
 use faultline_film::{Film, Moment, Stretch};
-use faultline_session::explanation::Explanation;
-use faultline_session::following::FollowedKey;
 use faultline_session::frame::{FaultFrame, Frame};
-use faultline_session::messages::{Request, Response};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use std::rc::Rc;
@@ -45,7 +42,7 @@ enum Act {
     /// The user has typed the beginning (0) or the end (1).
     Type(usize, String),
     Begin,
-    Hear(Box<Response>),
+    Hear(Box<FromWorker>),
     /// The pixels of the next frame, or `None` if the browser could not draw it.
     Drawn(Option<Vec<u8>>),
     Fail(String),
@@ -65,8 +62,6 @@ struct Shoot {
     /// `None` until the worker has opened the run.
     film: Option<Film>,
     is_drawing: bool,
-    explanations: Vec<Explanation>,
-    keys: Vec<FollowedKey>,
 }
 
 impl Drop for Shoot {
@@ -146,36 +141,27 @@ impl Studio {
             self.typed.each_ref().map(|typed| typed.trim().replace(',', ".").parse().unwrap_or(f64::NAN));
         let stretch = Stretch::between(from_s, to_s, props.end_ns)?;
         let hear = link.callback(|response| Act::Hear(Box::new(response)));
-        let worker = WorkerLink::start_with_responses(hear, link.callback(Act::Fail))?;
+        let worker = WorkerLink::start(hear, link.callback(Act::Fail))?;
         worker.send(ToWorker::OpenLink { link: props.link.to_string(), play: false });
-        worker.send(Request::FollowKey(props.key_name.clone()));
+        worker.send(ToWorker::FollowKey(props.key_name.clone()));
         self.problem = None;
-        self.shoot = Some(Shoot {
-            worker,
-            stretch,
-            film: None,
-            is_drawing: false,
-            explanations: Vec::new(),
-            keys: Vec::new(),
-        });
+        self.shoot = Some(Shoot { worker, stretch, film: None, is_drawing: false });
         Ok(())
     }
 
-    fn hear(&mut self, context: &Context<Self>, response: Response) -> Result<(), String> {
+    fn hear(&mut self, context: &Context<Self>, response: FromWorker) -> Result<(), String> {
         let Some(shoot) = &mut self.shoot else { return Ok(()) };
         match response {
-            Response::Explanations(all) => shoot.explanations = all,
-            Response::Keys(all) => shoot.keys = all,
-            Response::Released(FromWorker::Opened(layout)) => {
+            FromWorker::Opened(layout) => {
                 shoot.film = Some(Film::new(*layout, &context.props().faults, shoot.stretch));
                 shoot.seek();
             }
-            Response::Released(FromWorker::Frame(frame)) => {
+            FromWorker::Frame(frame) => {
                 if let Some((svg, size)) = shoot.draw(&frame) {
                     context.link().send_future(async move { Act::Drawn(pixels_of(&svg, size).await) });
                 }
             }
-            Response::Released(FromWorker::Refused(why)) => return Err(why),
+            FromWorker::Refused(why) => return Err(why),
             _ => {}
         }
         Ok(())
@@ -219,8 +205,8 @@ impl Shoot {
             time_ns: *time_ns,
             clusters,
             faults,
-            explanations: &self.explanations,
-            keys: &self.keys,
+            explanations: &frame.explanations,
+            keys: &frame.keys,
         };
         Some((film.draw(&moment), film.size()))
     }

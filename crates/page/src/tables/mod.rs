@@ -17,7 +17,7 @@ use crate::view::View;
 use faultline_board::tables::form::{TableEdit, edited, with_new_table};
 use faultline_board::tables::model::{DesignModel, StoreModel};
 use faultline_board::tables::{self, StoreId};
-use faultline_session::messages::Request;
+use faultline_session::protocol::ToWorker;
 use faultline_session::request_figures::DesignRequests;
 use faultline_texts::text;
 use gloo::timers::callback::{Interval, Timeout};
@@ -106,7 +106,8 @@ impl Component for Tables {
         let send = props.send.clone();
         let refresh = move || {
             let designs = link.get_component().map_or(0, |tables| tables.models.len());
-            (0..designs).for_each(|cluster| send.emit(Message::Query(Request::NamedRequests(cluster as u8))));
+            (0..designs)
+                .for_each(|cluster| send.emit(Message::Query(ToWorker::NamedRequests(cluster as u8))));
         };
         let mut tables = Tables {
             act: context.link().callback(|act| act),

@@ -1,10 +1,9 @@
 //! The helper workers, called lanes, that the playground's worker starts to simulate in parallel. The
 //! [`Leader`] decides what to send them.
 
-use super::{Worker, clock, post, post_answer, resume};
+use super::{Worker, clock, post, resume};
 use faultline_session::driver::Driver;
 use faultline_session::lanes::{Leader, Outgoing};
-use faultline_session::messages::{Request, Response};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use js_sys::Uint8Array;
@@ -64,18 +63,18 @@ impl LanePool {
     }
 
     /// Returns the helper workers that get a request directly. If there are any, this worker needs no code for it.
-    pub fn direct_lanes(&self, request: &Request) -> Range<usize> {
+    pub fn direct_lanes(&self, request: &ToWorker) -> Range<usize> {
         self.leader.lanes().map_or(0..0, |lanes| request.direct_lanes(lanes))
     }
 
     /// Sends a request to its [direct lanes](Self::direct_lanes). Returns `false` if one of them has failed.
-    pub fn forward(&mut self, request: &Request) -> bool {
+    pub fn forward(&mut self, request: &ToWorker) -> bool {
         self.direct_lanes(request).all(|lane| self.send(lane, request).is_some())
     }
 
     pub fn hear_page(&mut self, driver: &mut Driver, message: ToWorker) -> Option<ToWorker> {
         if matches!(message, ToWorker::Speak { .. }) {
-            self.language = postcard::to_allocvec(&Request::Released(message.clone())).ok();
+            self.language = postcard::to_allocvec(&message).ok();
         }
         self.opens_another = matches!(message, ToWorker::Open { .. } | ToWorker::OpenLink { .. });
         self.leader.hear_page(driver, message, &mut clock(&self.scope))
@@ -95,8 +94,8 @@ impl LanePool {
         let mut is_well = true;
         for next in self.leader.take_posts() {
             match next {
-                Outgoing::Page(answer) => post_answer(&self.scope, driver, answer),
-                Outgoing::Lane(lane, message) => is_well &= self.send(lane, &message.into()).is_some(),
+                Outgoing::Page(answer) => post(&self.scope, &answer),
+                Outgoing::Lane(lane, message) => is_well &= self.send(lane, &message).is_some(),
             }
         }
 
@@ -109,16 +108,16 @@ impl LanePool {
         event.prevent_default();
         let bytes = event.dyn_ref::<MessageEvent>().map(|event| Uint8Array::new(&event.data()).to_vec());
         match postcard::from_bytes(&bytes.unwrap_or_default()) {
-            Ok(Response::Released(FromWorker::Ready)) => {
+            Ok(FromWorker::Ready) => {
                 let lane = &mut self.lanes[lane];
                 lane.unsent.take().into_iter().flatten().all(|bytes| lane.send(bytes).is_some())
             }
-            Ok(response) => {
+            Ok(reply) => {
                 self.owed = self.owed.saturating_sub(1);
-                let Response::Released(reply) = response else {
-                    post(&self.scope, &response);
+                if matches!(reply, FromWorker::Trace(_) | FromWorker::NamedRequests(_)) {
+                    post(&self.scope, &reply);
                     return true;
-                };
+                }
                 self.leader.hear_lane(driver, lane, reply, &mut clock(&self.scope))
             }
             Err(_) => false,
@@ -130,11 +129,11 @@ impl LanePool {
         self.leader.give_up(driver);
     }
 
-    fn send(&mut self, lane: usize, request: &Request) -> Option<()> {
+    fn send(&mut self, lane: usize, request: &ToWorker) -> Option<()> {
         if lane == self.lanes.len() {
             self.lanes.push(self.start(lane)?);
         }
-        self.owed += usize::from(!matches!(request, Request::PrepareTraces));
+        self.owed += usize::from(!matches!(request, ToWorker::PrepareTraces));
         self.lanes.get_mut(lane)?.send(postcard::to_allocvec(request).ok()?)
     }
 

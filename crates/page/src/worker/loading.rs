@@ -3,8 +3,8 @@
 use super::reports::{self, is_for_reports};
 use super::{Worker, resume};
 use crate::in_later_part;
+use faultline_session::driver::extensions::Extensions;
 use faultline_session::driver::{Driver, TrafficReader};
-use faultline_session::messages::{Extensions, Request};
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use std::cell::RefCell;
@@ -34,13 +34,11 @@ in_later_part! {
 }
 
 /// Returns the code that a request needs, and that the worker lacks.
-pub fn missing(worker: &Worker, request: &Request) -> Vec<Code> {
-    let needs = |test: fn(&ToWorker) -> bool| matches!(request, Request::Released(message) if test(message));
-    let needs_extensions = needs(Driver::needs_extensions) || matches!(request, Request::FollowKey(_));
+pub fn missing(worker: &Worker, request: &ToWorker) -> Vec<Code> {
     let all = [
-        (!worker.driver.has_extensions() && needs_extensions, Code::Extensions),
+        (!worker.driver.has_extensions() && Driver::needs_extensions(request), Code::Extensions),
         (worker.reports.is_none() && is_for_reports(request), Code::Reports),
-        (!worker.has_traffic_reader && needs(Driver::needs_traffic_reader), Code::TrafficReader),
+        (!worker.has_traffic_reader && Driver::needs_traffic_reader(request), Code::TrafficReader),
     ];
     all.into_iter().filter_map(|(is_missing, code)| is_missing.then_some(code)).collect()
 }
@@ -60,11 +58,11 @@ pub fn load_and_resume(owner: Rc<RefCell<Worker>>, all: Vec<Code>) {
 
 /// Loads the driver's extensions in the background once the first frame is drawn. A fault tries again, and reports a
 /// failure, because it would go unexplained.
-pub fn prefetch(owner: &Rc<RefCell<Worker>>, worker: &mut Worker, request: &Request) {
+pub fn prefetch(owner: &Rc<RefCell<Worker>>, worker: &mut Worker, request: &ToWorker) {
     let is_fault = match request {
         _ if worker.driver.has_extensions() => return,
-        Request::Released(ToWorker::Drawn) if !worker.has_prefetched => false,
-        Request::Released(ToWorker::Act(_)) => true,
+        ToWorker::Drawn if !worker.has_prefetched => false,
+        ToWorker::Act(_) => true,
         _ => return,
     };
     worker.has_prefetched = true;

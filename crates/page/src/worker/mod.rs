@@ -9,7 +9,6 @@ mod loading;
 mod reports;
 
 use faultline_session::driver::Driver;
-use faultline_session::messages::{Request, Response, explain_frames, follow_key, responses};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use js_sys::Function;
@@ -61,7 +60,7 @@ pub fn start() {
         });
         let mut driver =
             Driver::without_extensions(|_, _, _| Err(text!("worker.part-not-loaded").to_string()));
-        explain_frames(&mut driver);
+        driver.explain_frames();
         RefCell::new(Worker {
             scope,
             driver,
@@ -91,7 +90,7 @@ pub fn start() {
     worker.scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     // The closure must live as long as the worker.
     on_message.forget();
-    post(&worker.scope, &Response::Released(FromWorker::Ready));
+    post(&worker.scope, &FromWorker::Ready);
 }
 
 /// Handles queued messages until one has to wait for helper workers or for lazily loaded code.
@@ -110,7 +109,7 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
                 worker.answer(Vec::new());
             }
             // A failure is reported when the code is needed.
-            Ok(Request::PrepareTraces) => {
+            Ok(ToWorker::PrepareTraces) => {
                 wasm_bindgen_futures::spawn_local(async { drop(reports::load().await) });
             }
             Ok(request) if !has_waited && !loading::missing(&worker, &request).is_empty() => {
@@ -139,22 +138,17 @@ impl Worker {
         }
     }
 
-    fn handle(&mut self, request: Request) {
-        let left = match (request, &mut self.lane_pool) {
-            (Request::Released(message), Some(lane_pool)) => {
-                lane_pool.hear_page(&mut self.driver, message).map(Request::Released)
-            }
-            (request, _) => Some(request),
+    fn handle(&mut self, request: ToWorker) {
+        let left = match &mut self.lane_pool {
+            Some(lane_pool) => lane_pool.hear_page(&mut self.driver, request),
+            None => Some(request),
         };
         let answers = match (left, self.reports) {
             (None, _) => Vec::new(),
-            (Some(Request::Released(ToWorker::Follow(order))), _) => {
-                return post(&self.scope, &Response::Released(self.driver.follow(&order)));
-            }
+            (Some(ToWorker::Follow(order)), _) => return post(&self.scope, &self.driver.follow(&order)),
             (Some(request), Some(reports)) if is_for_reports(&request) => {
                 match reports(&self.driver, &request) {
                     Reply::Now(answer) => answer.into_iter().collect(),
-                    Reply::Response(response) => return post(&self.scope, &response),
                     Reply::Begun(search) => {
                         self.search = Some(search);
                         Vec::new()
@@ -164,12 +158,7 @@ impl Worker {
             (Some(request), None) if is_for_reports(&request) => {
                 return self.refuse(text!("worker.part-not-loaded"));
             }
-            (Some(Request::Released(message)), _) => self.driver.handle(message, &mut clock(&self.scope)),
-            (Some(Request::FollowKey(name)), _) => {
-                follow_key(&mut self.driver, name);
-                Vec::new()
-            }
-            (Some(_), _) => return self.refuse(text!("worker.part-not-loaded")),
+            (Some(request), _) => self.driver.handle(request, &mut clock(&self.scope)),
         };
         self.answer(answers);
     }
@@ -196,7 +185,7 @@ impl Worker {
     fn answer(&mut self, answers: Vec<FromWorker>) {
         match self.lane_pool {
             Some(_) => self.with_lane_pool(|lane_pool, driver| lane_pool.hear_driver(driver, answers)),
-            None => answers.into_iter().for_each(|answer| post_answer(&self.scope, &mut self.driver, answer)),
+            None => answers.iter().for_each(|answer| post(&self.scope, answer)),
         }
         if (self.driver.wants_slice() || self.search.is_some())
             && !self.slice_is_due
@@ -220,12 +209,7 @@ fn clock(scope: &DedicatedWorkerGlobalScope) -> impl FnMut() -> f64 + use<> {
     move || performance.now()
 }
 
-/// Posts an answer of the driver or its leader, with the explanations that accompany it.
-fn post_answer(scope: &DedicatedWorkerGlobalScope, driver: &mut Driver, answer: FromWorker) {
-    responses(driver, answer).for_each(|response| post(scope, &response));
-}
-
-fn post(scope: &DedicatedWorkerGlobalScope, message: &Response) {
+fn post(scope: &DedicatedWorkerGlobalScope, message: &FromWorker) {
     let bytes = postcard::to_allocvec(message).expect("every message can be encoded");
     let array = js_sys::Uint8Array::from(bytes.as_slice());
     let transfer = js_sys::Array::of1(&array.buffer());

@@ -19,7 +19,6 @@ use faultline_search::rig::Rig;
 use faultline_search::shrink::{self, Shrink};
 use faultline_session::driver::Driver;
 use faultline_session::link::ShareLink;
-use faultline_session::messages::{Request, Response};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Answer, Picture, Question};
 use faultline_session::request_figures::DesignRequests;
@@ -30,13 +29,12 @@ use wasm_bindgen::JsCast;
 use wasm_split_helpers::SplitLoaderError;
 
 /// A function that handles a [report request](is_for_reports).
-pub type Reports = fn(&Driver, &Request) -> Reply;
+pub type Reports = fn(&Driver, &ToWorker) -> Reply;
 
 /// The result of handling a report request.
 pub enum Reply {
     /// An immediate reply, or `None` if the reply is posted later.
     Now(Option<FromWorker>),
-    Response(Response),
     Begun(Search),
 }
 
@@ -60,32 +58,35 @@ in_later_part! {
     }
 }
 
-pub fn is_for_reports(request: &Request) -> bool {
-    let Request::Released(message) = request else { return !matches!(request, Request::FollowKey(_)) };
-    matches!(message, ToWorker::Report { .. } | ToWorker::Standing | ToWorker::File { .. } | ToWorker::Ask(_))
+pub fn is_for_reports(request: &ToWorker) -> bool {
+    use ToWorker::{Ask, File, Harden, NamedRequests, Report, Standing, Trace};
+    matches!(
+        request,
+        Report { .. } | Standing | File { .. } | Ask(_) | Trace(_) | NamedRequests(_) | Harden(_)
+    )
 }
 
-fn reply(driver: &Driver, request: &Request) -> Reply {
+fn reply(driver: &Driver, request: &ToWorker) -> Reply {
     try_reply(driver, request).unwrap_or_else(|why| Reply::Now(Some(FromWorker::Refused(why))))
 }
 
-fn try_reply(driver: &Driver, request: &Request) -> Result<Reply, String> {
+fn try_reply(driver: &Driver, request: &ToWorker) -> Result<Reply, String> {
     Ok(match request {
-        Request::PrepareTraces | Request::FollowKey(_) => Reply::Now(None),
-        Request::Trace(question) => {
-            Reply::Response(Response::Trace(question.answer(driver.session().ok_or(text!("worker.no-run"))?)))
+        ToWorker::Trace(question) => {
+            let answer = question.answer(driver.session().ok_or(text!("worker.no-run"))?);
+            Reply::Now(Some(FromWorker::Trace(Box::new(answer))))
         }
-        Request::NamedRequests(cluster) => {
+        ToWorker::NamedRequests(cluster) => {
             let figures = driver.session().map(|session| DesignRequests::of(session, *cluster));
-            Reply::Response(Response::NamedRequests(figures.unwrap_or_default()))
+            Reply::Now(Some(FromWorker::NamedRequests(figures.unwrap_or_default())))
         }
-        Request::Harden(job) => Reply::Now(Some(FromWorker::Told(Answer::Worked(harden(job)?).to_bytes()))),
-        Request::Released(ToWorker::Ask(question)) => ask(driver, question)?,
-        Request::Released(ToWorker::Report { scenario, seed }) => {
+        ToWorker::Harden(job) => Reply::Now(Some(FromWorker::Told(Answer::Worked(harden(job)?).to_bytes()))),
+        ToWorker::Ask(question) => ask(driver, question)?,
+        ToWorker::Report { scenario, seed } => {
             let outcome = scenario::parse(scenario).and_then(|scenario| outcome(scenario, *seed));
             Reply::Now(Some(FromWorker::Reported(outcome.map_err(|error| error.to_string())?)))
         }
-        Request::Released(message) => Reply::Now(for_page::answer(driver, message)),
+        message => Reply::Now(for_page::answer(driver, message)),
     })
 }
 
@@ -154,7 +155,7 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
 async fn teach(job: Vec<u8>) {
     let work = load_grading().await.map_err(|_| text!("worker.grading-not-loaded").to_string());
     let answer = work.and_then(|work| work(&job)).map_or_else(FromWorker::Refused, FromWorker::Told);
-    post(&js_sys::global().unchecked_into(), &Response::Released(answer));
+    post(&js_sys::global().unchecked_into(), &answer);
 }
 
 /// Begins to play a script of single requests, stage by stage. The script player is cached for the next call.

@@ -26,7 +26,7 @@ fn drawn(workload: Value, parts: Value, wires: Value, faults: Value) -> Scenario
 }
 
 fn report(session: &Session) -> Value {
-    serde_json::to_value(RunReport::of(session, None, None).detailed(session)).expect("it is JSON")["clusters"][0].clone()
+    serde_json::to_value(RunReport::of(session, None, None)).expect("it is JSON")["clusters"][0].clone()
 }
 
 /// Returns the counts of failed and unknown operations by cause.

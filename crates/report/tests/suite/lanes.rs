@@ -5,11 +5,8 @@ use faultline_report::{for_page, questions};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::driver::Driver;
-use faultline_session::explanation::Explanation;
-use faultline_session::following::FollowedKey;
 use faultline_session::frame::{Evidence, Frame, Line, MarkFrame, SeriesPoint};
 use faultline_session::lanes::{Leader, Outgoing};
-use faultline_session::messages::{Response, responses};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::question::{Question, Sight};
 use proptest::prelude::*;
@@ -24,8 +21,6 @@ struct Page {
     frame: Option<Frame>,
     story: BTreeMap<u32, Line>,
     marks: Vec<MarkFrame>,
-    explanations: Vec<Explanation>,
-    keys: Vec<FollowedKey>,
     series: [Vec<SeriesPoint>; 4],
     /// The worker's responses other than frames.
     heard: Vec<FromWorker>,
@@ -53,7 +48,7 @@ fn answer(driver: &mut Driver, message: ToWorker) -> Vec<FromWorker> {
 impl Page {
     /// Sends a message, and waits until it is fully processed and drawn.
     fn say(&mut self, message: ToWorker) {
-        faultline_session::messages::explain_frames(&mut self.driver);
+        self.driver.explain_frames();
         let left = match &mut self.leader {
             Some(leader) => leader.hear_page(&mut self.driver, message, &mut || 0.0),
             None => Some(message),
@@ -61,7 +56,7 @@ impl Page {
         let mut answers = left.map_or_else(Vec::new, |message| answer(&mut self.driver, message));
         loop {
             for said in self.pass_on(answers) {
-                responses(&mut self.driver, said).for_each(|response| self.hear(response));
+                self.hear(said);
             }
             answers = if std::mem::take(&mut self.has_to_draw) {
                 answer(&mut self.driver, ToWorker::Drawn)
@@ -94,16 +89,7 @@ impl Page {
         for_page
     }
 
-    fn hear(&mut self, response: Response) {
-        let said = match response {
-            Response::Released(said) => said,
-            Response::Explanations(explanations) => return self.explanations = explanations,
-            Response::Keys(mut keys) => {
-                keys.sort_by_key(|key| key.cluster);
-                return self.keys = keys;
-            }
-            Response::Trace(_) | Response::NamedRequests(_) => panic!("nothing else is asked for"),
-        };
+    fn hear(&mut self, said: FromWorker) {
         let FromWorker::Frame(mut frame) = said else { return self.heard.push(said) };
         self.moments.push((frame.time_ns, frame.leads_to_ns));
         if frame.reset {
@@ -137,10 +123,7 @@ impl Page {
         {
             moment.sort_by_key(|line| line.cluster);
         }
-        format!(
-            "{:#?}",
-            (&self.frame, story, &self.explanations, &self.keys, &self.marks, &self.series, &self.heard)
-        )
+        format!("{:#?}", (&self.frame, story, &self.marks, &self.series, &self.heard))
     }
 }
 

@@ -145,7 +145,7 @@ fn a_move_that_is_lifted_at_any_moment_leaves_every_row_once() {
 fn add_schema_change(scenario: &mut Scenario, dice: &mut Stream) {
     let at_ms = 3_500.0 + f64::from(dice.below(3_000));
     let for_ms = dice.chance(0.3).then(|| 100.0 + f64::from(dice.below(3_000)));
-    let fault = FaultSpec::SchemaChange { shard: 1 + dice.below(2) as u16 };
+    let fault = FaultSpec::SchemaChange { shard: 1 + dice.below(2) as u16, database: None };
     scenario.faults.push(ScheduledFault { at_ms, for_ms, fault });
     if let ClusterSection::ShardedSql(sql) = &mut scenario.clusters[0] {
         sql.schema_change.online = dice.chance(0.7);
@@ -165,7 +165,7 @@ fn check_broken(seed: u64) {
     sql.replication = ReplicationMode::Synchronous;
     sql.failover.fencing =
         if dice.chance(0.5) { FencingMode::LeaseMs(1_000.0) } else { FencingMode::ShutdownMs(1_500.0) };
-    let split = FaultSpec::Split { shard: 1, at: "N".to_string() };
+    let split = FaultSpec::Split { shard: 1, at: "N".to_string(), database: None };
     let for_ms = dice.chance(0.3).then(|| 100.0 + f64::from(dice.below(6_000)));
     scenario.faults.push(ScheduledFault { at_ms: 4_000.0, for_ms, fault: split });
     // A schema change gets in the way of the move, and the move in its way.

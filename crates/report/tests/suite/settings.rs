@@ -133,7 +133,7 @@ fn measure(file: &Value, case: &Case, value: &Value, seed: u64) -> Option<f64> {
     file["seed"] = json!(seed);
     set(&mut file, &case.path, value);
     let session = run(scenario(&file));
-    let report = serde_json::to_value(RunReport::of(&session, None, None).detailed(&session)).unwrap();
+    let report = serde_json::to_value(RunReport::of(&session, None, None)).unwrap();
     report["clusters"][0].pointer(&case.figure)?.as_f64()
 }
 

@@ -49,7 +49,7 @@ fn one_store(store: Value, more: Value) -> Value {
 }
 
 pub fn report(session: &Session) -> Value {
-    json!(RunReport::of(session, None, None).detailed(session))
+    json!(RunReport::of(session, None, None))
 }
 
 fn run(scenario: &Value) -> (Session, Value) {
@@ -174,7 +174,7 @@ fn shards_move_in_a_second_database_whose_neighbour_has_fewer() {
 fn the_database_of_a_fault_is_written_as_it_was_read_and_is_checked() {
     let file = json!({"restore": {"database": "y", "shard": 2, "back_ms": 500.0}});
     let fault: FaultSpec = serde_json::from_value(file.clone()).expect("a fault");
-    assert_eq!(fault, FaultSpec::Restore { shard: 2, back_ms: Some(500.0) }.on_database("y"));
+    assert_eq!(fault, FaultSpec::Restore { shard: 2, back_ms: Some(500.0), database: Some("y".into()) });
     assert_eq!(json!(fault), file);
 
     let error = |fault: Value| {

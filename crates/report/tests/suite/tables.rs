@@ -32,7 +32,7 @@ fn file(store: Value, requests: &[(&str, &str)], faults: Value) -> Value {
 
 fn report(file: &Value) -> Value {
     let session = run(scenario(file));
-    json!(RunReport::of(&session, None, None).detailed(&session))["clusters"][0].clone()
+    json!(RunReport::of(&session, None, None))["clusters"][0].clone()
 }
 
 fn number(report: &Value, pointer: &str) -> f64 {
@@ -309,7 +309,7 @@ fn copies_that_a_crash_leaves_wrong_never_keep_the_promise_that_stores_agree() {
         file["clusters"][0]["design"]["parts"]["app"]["service"]["nodes"] = 1.into();
         file["checks"] = json!({"promises": ["stores-agree"]});
         let session = run(scenario(&file));
-        json!(RunReport::of(&session, None, None).detailed(&session))
+        json!(RunReport::of(&session, None, None))
     };
     let reports = [None, Some(1_500), Some(2_990)].map(with_kill);
     assert_eq!(
@@ -339,7 +339,7 @@ fn totals_leave_a_promise_of_fresh_reads_undecided() {
         );
         file["checks"] = json!({"promises": ["never-older-than:100ms"]});
         let session = run(scenario(&file));
-        json!(RunReport::of(&session, None, None).detailed(&session))["checks"][0]["verdict"].clone()
+        json!(RunReport::of(&session, None, None))["checks"][0]["verdict"].clone()
     };
     assert_eq!([BY_ID, "SELECT SUM(title) FROM videos"].map(verdict), ["kept", "undecided"]);
 }
@@ -395,7 +395,7 @@ fn with_workers(store: Value, teller: &str, statement: &str, fault: Option<Value
         design["wires"][2] = json!({"from": "app", "to": "log", "as": "notify"});
     }
     let session = run(scenario(&file));
-    json!(RunReport::of(&session, None, None).detailed(&session))
+    json!(RunReport::of(&session, None, None))
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn waiting_requests_many() {
 }
 
 fn report(session: &Session) -> Value {
-    json!(RunReport::of(session, None, None).detailed(session))
+    json!(RunReport::of(session, None, None))
 }
 
 #[test]

@@ -286,7 +286,7 @@ impl RingNode {
         if matches!(self.settings.versions, Versions::Siblings | Versions::Counter) {
             self.actor = self.draw_actor(ctx);
         }
-        self.hints.restarted(self.settings.nodes.len(), ctx.monotonic());
+        self.hints.restarted(ctx.monotonic());
         if let Some(places) = &disk.places {
             self.places = Rc::clone(places);
             self.view = self.settings.atlas.view(places);

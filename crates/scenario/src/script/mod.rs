@@ -95,12 +95,16 @@ impl Script {
 
     /// Returns whether any step begins or ends a transaction, or locks a row.
     pub fn has_transactions(&self) -> bool {
-        self.requests().any(|request| request.key.is_none() || request.verb == Verb::ReadForUpdate)
+        self.requests()
+            .any(|request| request.verb.controls_transaction() || request.verb == Verb::ReadForUpdate)
     }
 
     /// Returns whether rows change, and only through this script's `add` requests.
     pub fn only_adds(&self) -> bool {
-        let mut changes = self.requests().filter(|request| !request.verb.is_read()).peekable();
+        let mut changes = self
+            .requests()
+            .filter(|request| !request.verb.is_read() && request.statement().is_none())
+            .peekable();
         !self.traffic
             && changes.peek().is_some()
             && changes.all(|request| matches!(request.verb, Verb::Add(_)))

@@ -38,7 +38,7 @@ impl TryFrom<Value> for Label {
     fn try_from(value: Value) -> Result<Label, String> {
         let is_name = |name: &&str| {
             (1..=NAME_CHARS_MAX).contains(&name.chars().count())
-                && !name.contains(|sign: char| sign.is_control() || sign == '*' || sign == STATEMENT)
+                && !name.contains(|sign: char| sign.is_control() || sign == '*')
         };
         let label =
             value.as_str().filter(is_name).map(Label::of).or_else(|| whole(&value).map(Label::Number));
@@ -77,6 +77,8 @@ pub enum Verb {
     Begin,
     Commit,
     Abort,
+    /// Sends SQL, or the statements of the request with this name.
+    Sql(String),
 }
 
 /// The name of each script verb, with placeholders for its arguments.
@@ -93,10 +95,6 @@ const VERBS: [(&str, &str); 11] = [
     ("abort", ""),
     ("sql", "STATEMENT"),
 ];
-
-/// Begins the key of a request that is a statement. [`Verb`] is released and cannot gain a variant, so a statement is
-/// stored as a read of this noncharacter followed by its text.
-const STATEMENT: char = '\u{fdd0}';
 
 pub fn verb_names() -> Vec<String> {
     VERBS.map(|(verb, _)| verb.to_string()).to_vec()
@@ -115,6 +113,7 @@ impl Verb {
             Verb::Begin => "begin",
             Verb::Commit => "commit",
             Verb::Abort => "abort",
+            Verb::Sql(_) => "sql",
         }
     }
 
@@ -122,20 +121,18 @@ impl Verb {
         matches!(self, Verb::Read | Verb::ReadForUpdate | Verb::Range(_))
     }
 
-    /// Returns whether the verb takes a key. `begin`, `commit` and `abort` do not.
-    pub fn has_key(&self) -> bool {
-        !matches!(self, Verb::Begin | Verb::Commit | Verb::Abort)
+    /// Returns whether the verb begins or ends a transaction.
+    pub fn controls_transaction(&self) -> bool {
+        matches!(self, Verb::Begin | Verb::Commit | Verb::Abort)
     }
 
     fn argument(&self) -> Option<Label> {
         match self {
-            Verb::Read | Verb::ReadForUpdate | Verb::Delete | Verb::Begin | Verb::Commit | Verb::Abort => {
-                None
-            }
             Verb::Write(number) | Verb::Add(number) | Verb::Insert(number) => {
                 Some(Label::Number((*number).into()))
             }
             Verb::Range(last) => Some(last.clone()),
+            _ => None,
         }
     }
 }
@@ -146,30 +143,30 @@ impl Verb {
 pub struct Request {
     pub client: Label,
     pub verb: Verb,
-    /// The request's key; `None` for `begin`, `commit` and `abort`.
+    /// The request's key; `None` for `begin`, `commit`, `abort` and `sql`.
     pub key: Option<Label>,
 }
 
 impl Request {
     /// Creates a request. The key is dropped if the verb takes none.
     pub fn new(client: Label, verb: Verb, key: Label) -> Request {
-        Request { client, key: verb.has_key().then_some(key), verb }
+        let has_key = !verb.controls_transaction() && !matches!(verb, Verb::Sql(_));
+        Request { client, key: has_key.then_some(key), verb }
     }
 
     /// Creates a request that sends SQL, or the statements of a named request.
     pub fn of_statement(client: Label, text: &str) -> Request {
-        Request::new(client, Verb::Read, Label::Name(format!("{STATEMENT}{text}")))
+        Request { client, verb: Verb::Sql(text.to_string()), key: None }
     }
 
     /// Returns the text of a request that is a [statement](Self::of_statement).
     pub fn statement(&self) -> Option<&str> {
-        let Some(Label::Name(name)) = &self.key else { return None };
-        name.strip_prefix(STATEMENT)
+        if let Verb::Sql(text) = &self.verb { Some(text) } else { None }
     }
 
     pub fn keys(&self) -> impl Iterator<Item = &Label> {
         let last = if let Verb::Range(last) = &self.verb { Some(last) } else { None };
-        self.key.iter().filter(|_| self.statement().is_none()).chain(last)
+        self.key.iter().chain(last)
     }
 
     /// Describes the request without its client, such as `write price 12`.

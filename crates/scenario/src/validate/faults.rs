@@ -30,9 +30,6 @@ pub(super) fn check_schedule(scenario: &Scenario) -> Checked {
             let problem = violation::number(scheduled.at_ms, false, within_run);
             return Err(ScenarioError::wrong(format!("{path}.at_ms"), problem));
         }
-        if scheduled.fault.database().is_some() {
-            check_ranges(&format!("{path}.do"), &scheduled.fault)?;
-        }
         fault(&known, &format!("{path}.do.{}", scheduled.fault.name()), &scheduled.fault)?;
     }
     Ok(())
@@ -43,7 +40,7 @@ pub(super) fn check_command(scenario: &Scenario, spec: &FaultSpec, for_ms: Optio
     if let Some(for_ms) = for_ms.filter(|for_ms| !range.contains(*for_ms)) {
         return Err(ScenarioError::wrong("for_ms", violation::number(for_ms, false, range)));
     }
-    violation::check_ranges("", spec.without_database())?;
+    violation::check_ranges("", spec)?;
     fault(&FaultTargets::of(scenario), spec.name(), spec)
 }
 
@@ -54,17 +51,15 @@ pub(super) fn check_at(scenario: &Scenario, path: &str, spec: &FaultSpec) -> Che
 }
 
 fn check_ranges(path: &str, spec: &FaultSpec) -> Checked {
-    violation::check_ranges("", spec.without_database())
-        .map_err(|error| error.moved(|field| format!("{path}.{field}")))
+    violation::check_ranges("", spec).map_err(|error| error.moved(|field| format!("{path}.{field}")))
 }
 
 fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
     let at = |field: &str| format!("{path}.{field}");
+    if let Some(database) = fault.database() {
+        known.check_database(&at("database"), database)?;
+    }
     match fault {
-        FaultSpec::OnDatabase { database, fault } => {
-            known.check_database(&at("database"), database)?;
-            self::fault(known, path, fault)
-        }
         FaultSpec::Crash { nodes, .. }
         | FaultSpec::Kill { nodes }
         | FaultSpec::Restart { nodes }
@@ -121,7 +116,7 @@ fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
         }),
         FaultSpec::RemoveVoter { node } => known
             .check_server(&at("node"), node, |sql| (!sql.has_raft()).then_some(text!("refusal.no-voters"))),
-        FaultSpec::Merge { shard, into } => {
+        FaultSpec::Merge { shard, into, .. } => {
             if shard == into {
                 let problem = text!("refusal.same-shard", into);
                 return Err(ScenarioError::wrong(at("into"), problem));

@@ -77,6 +77,7 @@ impl Driver {
             }
             ToWorker::Follow(order) => lane_support::needs_extensions(order),
             ToWorker::Record { .. }
+            | ToWorker::FollowKey(_)
             | ToWorker::MeasureUnder { .. }
             | ToWorker::Measure { .. }
             | ToWorker::Redesign { .. }

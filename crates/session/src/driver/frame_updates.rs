@@ -1,7 +1,6 @@
 //! Builds the frames that the driver sends. Each has only the chart data and narration that the page still lacks.
 
 use super::{Driver, leads_to};
-use crate::Session;
 use crate::explanation::Explanation;
 use crate::following::{FollowedKey, Key};
 use crate::frame::{Frame, Line, MarkFrame};
@@ -28,14 +27,14 @@ pub(super) struct SentToPage {
 type Progress = (usize, u64, u64, bool);
 
 impl Driver {
+    /// Adds the run's explanations and the followed key to each frame from now on.
+    pub fn explain_frames(&mut self) {
+        self.explains = true;
+    }
     pub(super) fn frame_if_wanted(&mut self) -> Vec<FromWorker> {
         let Some(frame) = self.wants_frame().then(|| self.frame()).flatten() else { return Vec::new() };
         self.dirty = false;
         self.drawn = false;
-        // With lanes, the leader merges theirs.
-        let is_here = self.session.iter().flat_map(Session::clusters).all(ClusterRun::is_here);
-        self.unsent_explanations = (self.explains && is_here).then(|| self.explanations(&frame));
-        self.unsent_keys = self.explains.then(|| self.followed_keys()).filter(|_| is_here);
         vec![FromWorker::Frame(Box::new(frame))]
     }
 
@@ -47,14 +46,14 @@ impl Driver {
     }
 
     /// Looks the followed key up if necessary, and returns its state in the designs that this driver simulates.
-    pub(super) fn followed_keys(&mut self) -> Vec<FollowedKey> {
+    fn followed_keys(&mut self) -> Vec<FollowedKey> {
         let (Some(session), Some(extensions)) = (&self.session, self.extensions) else { return Vec::new() };
         let key = self.sent.key.get_or_insert_with(|| (extensions.find_key)(session, &self.typed_key));
         (extensions.follow_key)(key, session)
     }
 
     /// Explains the designs that this driver simulates, with the figures of a frame that it has just built.
-    pub(super) fn explanations(&mut self, frame: &Frame) -> Vec<Explanation> {
+    fn explanations(&mut self, frame: &Frame) -> Vec<Explanation> {
         let (Some(session), Some(extensions)) = (&self.session, self.extensions) else { return Vec::new() };
         let own = || session.clusters().iter().enumerate().filter(|(_, run)| run.is_here());
         let buckets = own().map(|(_, run)| run.buckets().len()).sum();
@@ -118,9 +117,16 @@ impl Driver {
             reset,
             inspector: None,
             bill: None,
+            explanations: Vec::new(),
+            keys: Vec::new(),
         };
         if let Some(extensions) = self.extensions {
             (extensions.add_details)(self, session, &mut frame);
+        }
+        // A leader simulates no design, and merges what its lanes explain.
+        if self.explains && runs.iter().any(ClusterRun::is_here) {
+            frame.explanations = self.explanations(&frame);
+            frame.keys = self.followed_keys();
         }
         Some(frame)
     }

@@ -95,8 +95,6 @@ impl Driver {
             self.sent.buckets = watched.series_from as usize;
             self.frame()
         });
-        let explanations = frame.as_ref().filter(|_| self.explains).map(|frame| self.explanations(frame));
-        let keys = explanations.as_ref().map(|_| self.followed_keys());
         let session = self.session.as_ref()?;
         let runs = || session.clusters().iter();
         let is_billed = frame.is_some() && self.billed.is_some();
@@ -106,8 +104,6 @@ impl Driver {
             next_events: runs().map(|run| run.next_event_time()).collect(),
             costs: runs().filter(|_| is_billed).map(|run| by_role(session, run)).collect(),
             frame,
-            explanations: explanations.unwrap_or_default(),
-            keys: keys.unwrap_or_default(),
             checkpoints: session.checkpoint_times(),
         })
     }

@@ -83,7 +83,7 @@ impl Driver {
             }
             // The recipient of a draft can undo to the design that runs. On the author's own board, that
             // single step would drop many edits.
-            (_, Resumption::IfSame) if session.scenario().unfinished_drawing().is_some() => {
+            (_, Resumption::IfSame) if session.scenario().draft.is_some() => {
                 let has_nodes = session.clusters().iter().any(|run| run.world().node_count() > 0);
                 link_of(session, session.scenario().without_draft())
                     .filter(|_| has_nodes)

@@ -148,12 +148,12 @@ fn event(designs: &[Names], fault: &FaultSpec) -> String {
         FaultSpec::HotKey { share } => text!("explanation.fault.hot-key", share = percent(*share)),
         FaultSpec::ScaleWorkers { workers } => text!("explanation.fault.workers", workers),
         FaultSpec::Poison { share } => text!("explanation.fault.poison", share = percent(*share)),
-        FaultSpec::OnDatabase { database, fault } => {
+        _ if let Some(database) = fault.database() => {
             let database = designs
                 .iter()
                 .find_map(|names| names.find_part(database))
-                .unwrap_or_else(|| database.clone());
-            text!("said.fault.on_database", fault = event(designs, fault), database = bold(database))
+                .unwrap_or_else(|| database.to_string());
+            text!("said.fault.on_database", fault = fault.describe_action(), database = bold(database))
         }
         _ => designs.iter().fold(fault.describe(), |label, names| names.put_into(&label)),
     }

@@ -283,15 +283,12 @@ impl Leader {
         let took_ms = clock() - round.began_ms;
         driver.set_trace_hashes(&hashes);
         if let Some(mut frame) = round.frame {
-            if driver.explains {
-                let mut all = Vec::from_iter(
-                    answers.iter_mut().flat_map(|lane| std::mem::take(&mut lane.explanations)),
-                );
-                all.sort_by_key(|explanation| explanation.cluster);
-                driver.unsent_explanations = Some(all);
-                let keys = answers.iter_mut().flat_map(|lane| std::mem::take(&mut lane.keys));
-                driver.unsent_keys = Some(keys.collect());
+            for own in answers.iter_mut().filter_map(|lane| lane.frame.as_mut()) {
+                frame.explanations.append(&mut own.explanations);
+                frame.keys.append(&mut own.keys);
             }
+            frame.explanations.sort_by_key(|explanation| explanation.cluster);
+            frame.keys.sort_by_key(|key| key.cluster);
             self.run.merger.fill(&mut frame, driver.session()?, answers);
             self.outbox.push(Outgoing::Page(FromWorker::Frame(frame)));
         }

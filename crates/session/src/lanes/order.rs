@@ -1,8 +1,6 @@
 //! The messages between the leader and its lanes. An order describes the target state rather than the user's
 //! action, so a lane that joins late needs nothing else.
 
-use crate::explanation::Explanation;
-use crate::following::FollowedKey;
 use crate::frame::Frame;
 use crate::run::lane_support::{FutureLog, SessionPosition};
 use faultline_engine::SimTime;
@@ -54,8 +52,6 @@ pub struct Progress {
     /// Each cluster's monthly cost in USD by role. Empty unless the page shows a bill.
     pub costs: Vec<Vec<(String, f64)>>,
     pub frame: Option<Frame>,
-    pub explanations: Vec<Explanation>,
-    pub keys: Vec<FollowedKey>,
     /// The times of this parallel worker's checkpoints, indexed by timeline branch.
     pub checkpoints: Vec<Vec<SimTime>>,
 }

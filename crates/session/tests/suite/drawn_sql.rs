@@ -25,13 +25,17 @@ pub fn draw(seed: u64, end_ms: f64, scenario: &mut Scenario) {
     let mut add = |at_ms, for_ms, fault| scenario.faults.push(ScheduledFault { at_ms, for_ms, fault });
     for shard in 1..=sql.shard_count() as u16 {
         for _ in 0..dice.below(3) {
-            add(dice.between(0.0, end_ms), None, FaultSpec::Switchover { shard });
+            add(dice.between(0.0, end_ms), None, FaultSpec::Switchover { shard, database: None });
         }
         if dice.one_in(2) {
-            add(dice.between(0.0, end_ms / 2.0), Some(end_ms / 2.0), FaultSpec::LongTransaction { shard });
+            add(
+                dice.between(0.0, end_ms / 2.0),
+                Some(end_ms / 2.0),
+                FaultSpec::LongTransaction { shard, database: None },
+            );
         }
         if sql.failover.rebuild_by_hand {
-            add(end_ms + 20_000.0, None, FaultSpec::Rebuild { shard });
+            add(end_ms + 20_000.0, None, FaultSpec::Rebuild { shard, database: None });
         }
     }
 }

@@ -757,8 +757,8 @@ fn a_query_proxy_says_what_it_keeps_back_and_whom_it_does_not_ask() {
 fn split_and_merged() -> Scenario {
     let mut scenario = short("hot-shard-split", 12_000.0);
     scenario.workload.rate_per_s = 300.0;
-    let split = FaultSpec::Split { shard: 1, at: "N".to_string() };
-    let merge = FaultSpec::Merge { shard: 2, into: 1 };
+    let split = FaultSpec::Split { shard: 1, at: "N".to_string(), database: None };
+    let merge = FaultSpec::Merge { shard: 2, into: 1, database: None };
     scenario.faults = [(1_000.0, split), (6_000.0, merge)]
         .map(|(at_ms, fault)| ScheduledFault { at_ms, fault, for_ms: Some(4_500.0) })
         .into();

@@ -180,7 +180,7 @@ fn check_semi_sync(seed: u64) {
         }
         // The fault meets a switchover that is under way.
         let at_ms = scenario.faults[at].at_ms - dice.between(0.0, 15.0);
-        let fault = FaultSpec::Switchover { shard: 1 + dice.below(2) as u16 };
+        let fault = FaultSpec::Switchover { shard: 1 + dice.below(2) as u16, database: None };
         scenario.faults.push(ScheduledFault { at_ms, for_ms: None, fault });
     }
     let session = faultline_test_runs::run(scenario);

@@ -328,11 +328,12 @@ fn draw_operations(dice: &mut Dice, scenario: &mut Scenario) {
     for _ in 0..operations {
         let shard = 1 + dice.below(shards) as u16;
         let fault = if dice.one_in(2) {
-            FaultSpec::SchemaChange { shard }
+            FaultSpec::SchemaChange { shard, database: None }
         } else {
             FaultSpec::Restore {
                 shard,
                 back_ms: Some(dice.between(0.0, 4_000.0)).filter(|back| *back > 500.0),
+                database: None,
             }
         };
         scenario.faults.push(ScheduledFault { at_ms: dice.between(0.0, SAFETY_MS), for_ms: None, fault });

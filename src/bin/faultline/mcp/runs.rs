@@ -73,8 +73,7 @@ impl Tool for Run {
         work.notes.extend(warnings(&session));
         finish(&mut session, work);
         let report = RunReport::of(&session, None, None);
-        let designs: Vec<Value> =
-            json!(report.detailed(&session))["clusters"].as_array().cloned().unwrap_or_default();
+        let designs: Vec<Value> = json!(report)["clusters"].as_array().cloned().unwrap_or_default();
         let sections: BTreeSet<&String> =
             designs.iter().filter_map(Value::as_object).flat_map(|design| design.keys()).collect();
         if let Some(unknown) = self.more.iter().find(|name| !sections.contains(name)) {
