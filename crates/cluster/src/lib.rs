@@ -17,17 +17,14 @@ mod measuring;
 pub mod run;
 pub mod script;
 
-pub use building::{blueprint, directory as resolve, records, world as build};
+pub use building::{blueprint, directory, records, world};
 pub use diagnosing::{blame, lock_waits};
 pub use faultline_node::placement;
 pub use faultline_node::{message, role};
 pub use measuring::bill;
 pub use measuring::copies;
 pub use measuring::{events, operations, stores::StoreFigures};
-pub use measuring::{
-    flows, incidents, message_labels as errand, tap, transactions, trouble as root_cause,
-    view_counts as counted, watcher,
-};
+pub use measuring::{flows, incidents, message_labels, tap, transactions, trouble, view_counts, watcher};
 pub use {building::faults::effective_faults, measuring::user_figures::UserFigures, run::waiting::Waiting};
 
 /// The causes of harm, for the crates that explain them.

@@ -1,7 +1,7 @@
 //! Causes as a player names them: a location and a kind of fault. Converts between causes and a scenario's
 //! faults.
 
-use faultline_cluster::resolve::Directory;
+use faultline_cluster::directory::Directory;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};

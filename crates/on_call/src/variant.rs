@@ -8,7 +8,7 @@ use super::file::{Incident, Mend};
 use super::harm::Damage;
 use super::monitoring::{Look, Monitoring};
 use faultline_board::layout::tidy;
-use faultline_cluster::resolve::Directory;
+use faultline_cluster::directory::Directory;
 use faultline_engine::SimDuration;
 use faultline_engine::random::mix;
 use faultline_report::questions;

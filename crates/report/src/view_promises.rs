@@ -10,8 +10,8 @@
 //! | malformed, and so no view | kept, with their number | kept, with their number |
 
 use crate::coverage::Unjudged;
-use faultline_cluster::counted::ViewOutcome;
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::view_counts::ViewOutcome;
 use faultline_measure::written::whole;
 use faultline_texts::text;
 

@@ -4,8 +4,8 @@
 use super::Schedule;
 use super::setup::SearchSetup;
 use super::survey::{Duty, Moment, Role};
+use faultline_cluster::directory::Directory;
 use faultline_cluster::operations::Operation;
-use faultline_cluster::resolve::Directory;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
 use faultline_scenario::Scenario;

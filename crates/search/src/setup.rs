@@ -8,7 +8,7 @@
 
 use super::Schedule;
 use super::request::{SearchError, SearchRequest};
-use faultline_cluster::resolve::Directory;
+use faultline_cluster::directory::Directory;
 use faultline_engine::NodeId;
 use faultline_report::promises::misfit;
 use faultline_scenario::design::{Content, Design, Part};

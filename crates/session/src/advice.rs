@@ -5,8 +5,8 @@
 use crate::explanation::{Names, causes};
 use crate::frame::Figures;
 use faultline_cluster::causes::{Cause, Effect, Mechanism};
-use faultline_cluster::root_cause::RootCause;
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::trouble::RootCause;
 use faultline_ledger::loss::LossCause;
 use faultline_scenario::kind::Kind;
 use faultline_texts::text;

@@ -6,8 +6,8 @@
 use super::answers::{last_second, percent};
 use super::frame::{Condition, PartFrame, WireFrame};
 use faultline_cluster::causes::Effect;
-use faultline_cluster::root_cause::{RootCause, Trouble};
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::trouble::{RootCause, Trouble};
 use faultline_describe::activity::Activity;
 use faultline_describe::status::Usage;
 use faultline_engine::NodeId;

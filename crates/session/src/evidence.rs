@@ -2,8 +2,8 @@
 //! missed.
 
 use super::frame::Evidence;
-use faultline_cluster::counted::ViewFinding;
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::view_counts::ViewFinding;
 use faultline_cluster::watcher::Notable;
 use faultline_engine::NodeId;
 use faultline_event_log::message::LogEvent;

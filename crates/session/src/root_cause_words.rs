@@ -1,8 +1,8 @@
 //! Describes the root cause of failures in words.
 
 use super::explanation::{Names, sentence};
-use faultline_cluster::root_cause::RootCause;
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::trouble::RootCause;
 
 /// Describes one of a run's root causes as its [explanation](super::explanation) does: the fault, and the mechanism
 /// by which it did harm. For any other root cause, names its node and its trouble.

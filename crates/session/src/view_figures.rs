@@ -4,8 +4,8 @@
 use super::frame::Severity;
 use super::naming::name;
 use super::story::Topic;
-use faultline_cluster::counted::{Obstacle, ViewFinding};
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::view_counts::{Obstacle, ViewFinding};
 use faultline_measure::written::whole;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};

@@ -2,7 +2,7 @@
 //! unknown node, and parts that requests or writes never reach.
 
 use super::Session;
-use faultline_cluster::resolve::Directory;
+use faultline_cluster::directory::Directory;
 use faultline_cluster::run::Bypass;
 use faultline_engine::FaultKind;
 use faultline_scenario::design::{Design, Wire};

@@ -4,7 +4,7 @@
 //! The service's nodes are the real implementation. MySQL servers and proxies are stubs that send only the
 //! replies that the service needs. All invariants are checked after every event, under many random faults.
 
-use faultline_cluster::build;
+use faultline_cluster::world;
 use faultline_engine::distribution::Lognormal;
 use faultline_engine::{
     Context, DiskImage, Distribution, FaultId, FaultKind, Message, NodeId, NodeSet, Output, Process, Purpose,
@@ -441,8 +441,8 @@ impl Choice {
                 "workload": { "clients": 1, "rate_per_s": 1 }, "clusters": [ { "sharded_sql": {} } ] }"#,
         )
         .expect("it is valid");
-        let traffic = build::traffic(&scenario, None);
-        let world = build::build(&scenario, &Design::of(&scenario.clusters[0]), &traffic, 1).world;
+        let traffic = world::traffic(&scenario, None);
+        let world = world::build(&scenario, &Design::of(&scenario.clusters[0]), &traffic, 1).world;
         let server = world.node_ids().find_map(|node| world.process(node).as_mysql());
         let mut settings = server.expect("there is a server").settings().clone();
         let middle = u32::MAX / 2;

@@ -2,8 +2,8 @@
 //! design recovers.
 
 use super::loaded_designs::{check_all, many, one_of};
-use faultline_cluster::root_cause::Trouble;
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::trouble::Trouble;
 use faultline_engine::{Purpose, SimTime, Stream};
 use faultline_session::Session;
 use faultline_session::advice::against_failures;

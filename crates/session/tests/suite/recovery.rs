@@ -2,7 +2,7 @@
 //! stop. It may stay down only for a reason that its run reports.
 
 use super::loaded_designs::{Loaded, check_all, many, one_of};
-use faultline_cluster::root_cause::Trouble;
+use faultline_cluster::trouble::Trouble;
 use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
 use faultline_session::Session;

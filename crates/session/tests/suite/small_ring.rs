@@ -1,8 +1,8 @@
 //! Fixtures for tests of a ring's membership: members in lockstep, and whole rings.
 
-use faultline_cluster::build::traffic;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::watcher::Notable;
+use faultline_cluster::world::traffic;
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_ring::event::RingEvent;
 use faultline_ring::failure_detector::FailureDetection;
