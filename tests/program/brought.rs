@@ -125,7 +125,7 @@ fn logs_of_proxies_and_load_tests_say_the_same() {
         let at = |second, verb| each.replace('@', second).replace("VERB", verb);
         let text = format!("{head}\n{}\n{}\n", at("1", "GET"), at("3", "PUT"));
         for (parts, key) in [("host,path", "/a"), ("path,query", "/a?b")] {
-            let read = recorded::parse_keyed(text.as_bytes(), 1.0, parts.parse().expect("parts"));
+            let read = recorded::parse_keyed(&text, 1.0, parts.parse().expect("parts"));
             let read = read.unwrap_or_else(|error| panic!("{text}{error}"));
             let found: Vec<_> =
                 read.operations.iter().map(|one| (one.at_ns / 1_000_000, one.is_write, one.bytes)).collect();

@@ -95,7 +95,7 @@ fn reported_logs_and_compose_files_are_read_as_their_systems_meant() {
         ("json-webdav.log", 5, 4_000),
     ] {
         let read =
-            recorded::parse_bytes(&fs::read(folder.join(file)).expect("it is there"), 1.0).expect(file);
+            recorded::parse(&fs::read_to_string(folder.join(file)).expect("it is there"), 1.0).expect(file);
         assert_eq!((read.taken, read.skipped, read.end_ns() / 1_000_000), (requests, 0, span_ms), "{file}");
     }
     let scratch = Scratch::new("reported");

@@ -35,7 +35,7 @@ impl PartialEq for Part {
 }
 
 /// The suites of the long tests. The first three together cover all native tests, so that none is left out.
-pub static PARTS: [Part; 13] = [
+pub static PARTS: [Part; 12] = [
     Part {
         name: "content",
         about: "every lesson, challenge, incident, interview and scenario is played",

@@ -9,6 +9,7 @@ use std::fs;
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
+use faultline_markup::escape;
 use serde_json::Value;
 
 /// The placeholder in `index.html` that the gallery of scenarios replaces.
@@ -81,7 +82,7 @@ fn gallery(scenarios: &Path) -> Result<String> {
     for entry in entries.iter().filter(|entry| entry["featured"] == true) {
         let file = entry["file"].as_str().context("an entry of static/scenarios/index.json names no file")?;
         let scenario = read(file)?;
-        let text = |field: &str| escaped(scenario[field].as_str().unwrap_or_default());
+        let text = |field: &str| escape(scenario[field].as_str().unwrap_or_default());
         let name = file.trim_end_matches(".json");
         write!(
             html,
@@ -92,10 +93,6 @@ fn gallery(scenarios: &Path) -> Result<String> {
     }
     html.push_str("</ul></section></main>");
     Ok(html)
-}
-
-fn escaped(text: &str) -> String {
-    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 #[cfg(test)]

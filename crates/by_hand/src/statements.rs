@@ -59,13 +59,10 @@ impl Subject<'_> {
         };
         let cell = |value: &Option<i64>| value.map_or_else(|| "NULL".to_string(), |value| value.to_string());
         let listed = rows.iter().take(LISTED_MAX).map(|row| Vec::from_iter(row.iter().map(cell)));
-        let lines = Vec::from_iter([columns].into_iter().filter(|_| !rows.is_empty()).chain(listed));
-        let width = |column: usize| lines.iter().map(|line| line[column].chars().count()).max().unwrap_or(0);
-        let line = |cells: &Vec<String>| {
-            let cells = cells.iter().enumerate().map(|(column, cell)| format!("{cell:>0$}", width(column)));
-            format!("\n{}", Vec::from_iter(cells).join("  "))
-        };
-        lines.iter().map(line).collect::<String>() + if rows.len() > LISTED_MAX { "\n…" } else { "" }
+        let lines = [columns].into_iter().filter(|_| !rows.is_empty()).chain(listed);
+        let lines = faultline_markup::columns(lines, faultline_markup::Align::RightFrom(0));
+        lines.iter().map(|line| format!("\n{line}")).collect::<String>()
+            + if rows.len() > LISTED_MAX { "\n…" } else { "" }
     }
 
     /// Returns whether a message is a query, or the reply to one.

@@ -4,6 +4,7 @@ use crate::values::Subject;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::{Moment, Passage, ProcessState, ScriptEvent};
 use faultline_engine::NodeId;
+use faultline_markup::{Align, columns};
 use faultline_report::script::ScriptReport;
 use faultline_report::transactions::TransactionsReport;
 use faultline_scenario::script::Action;
@@ -130,11 +131,9 @@ fn write_moments(out: &mut String, subject: &Subject, moments: &[Rc<Moment>], ha
             writeln!(out, "     {:>3}  {:>10.3} ms  {sentence}", moment.since_step, moment.at.as_ms_f64());
     }
     let Some(last) = moments.last() else { return };
-    let copies: Vec<(NodeId, String)> =
-        subject.run.world().node_ids().filter_map(|node| Some((node, held(subject, last, node)?))).collect();
-    let width = copies.iter().map(|(node, _)| subject.name(*node).chars().count()).max().unwrap_or(0);
-    for (node, held) in copies {
-        let _ = writeln!(out, "       {:width$}  {held}", subject.name(node));
+    let copy = |node| Some([subject.name(node).to_string(), held(subject, last, node)?]);
+    for line in columns(subject.run.world().node_ids().filter_map(copy), Align::Left) {
+        let _ = writeln!(out, "       {line}");
     }
     for message in last.under_way.iter().filter(|message| message.passage == Passage::Held) {
         let _ = writeln!(out, "       held: {}", subject.message(message).replace("**", ""));

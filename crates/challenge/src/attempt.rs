@@ -17,7 +17,7 @@ use serde_json::{Value, json};
 /// Extracts the design from a player's file: a scenario with one design, an object with a `design`, or a bare
 /// design.
 pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
-    let (tree, _) = tree_of(text).map_err(|error| error.in_file("design"))?;
+    let tree = tree_of(text).map_err(|error| error.in_file("design"))?;
     // If there is an unfinished draft, it is the attempt, not the last design that ran.
     let tree = as_on_board(&tree);
     let found = match &tree["clusters"] {

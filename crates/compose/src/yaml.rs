@@ -31,7 +31,6 @@ struct Reader<'t> {
 
 /// Parses YAML text, and returns its non-empty documents.
 pub fn parse(text: &str, notes: &mut Notes) -> Result<Vec<Node>, ImportError> {
-    let text = text.trim_start_matches('\u{feff}');
     let mut reader = Reader {
         parser: Parser::new_from_str(text),
         anchors: BTreeMap::new(),

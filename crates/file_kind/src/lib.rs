@@ -20,7 +20,7 @@ mod encoding;
 mod fields;
 
 use address::address_in;
-pub use encoding::{Content, content};
+pub use encoding::{Content, content, decode};
 use faultline_workload::recorded;
 use fields::outermost;
 
@@ -43,7 +43,7 @@ const LESSON_BLOCKS: [&str; 4] = ["```figure", "```program", "```predict", "```t
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Opened {
     pub kind: Kind,
-    /// The file's text without a byte-order mark; empty for a binary file.
+    /// The file's [decoded](decode) text; empty for a binary file.
     pub text: String,
 }
 
@@ -98,17 +98,17 @@ pub enum Other {
 
 /// Detects a file's kind from its content, and decodes its text.
 pub fn recognise(bytes: Vec<u8>) -> Opened {
-    match content(bytes) {
+    match content(&bytes) {
         Content::Text { text, damaged_at: None } => Opened { kind: kind_of(&text), text },
         Content::Text { text, damaged_at: Some(line) } => {
             let kind = match kind_of(&text) {
-                // Logs hold what anybody asked for; one odd letter spoils one key.
+                // A log records whatever clients sent, so an invalid byte spoils only its line.
                 kind @ (Kind::Traffic | Kind::History | Kind::Address(_)) => kind,
                 _ => Kind::Other(Other::Encoding { line }),
             };
             Opened { kind, text }
         }
-        Content::Other { other, beginning } => {
+        Content::Other { other, beginning, .. } => {
             // A picture of the page says which run it shows.
             let kind = address_in(&beginning).map_or(Kind::Other(other), Kind::Address);
             Opened { kind, text: String::new() }

@@ -38,15 +38,7 @@ fn write(node: &Node, out: &mut String) {
 }
 
 fn escape(text: &str, out: &mut String) {
-    for sign in text.chars() {
-        match sign {
-            '&' => out.push_str("&amp;"),
-            '<' => out.push_str("&lt;"),
-            '>' => out.push_str("&gt;"),
-            '"' => out.push_str("&quot;"),
-            // XML has no way to write these.
-            '\0'..='\u{1f}' | '\u{fffe}' | '\u{ffff}' => out.push(' '),
-            _ => out.push(sign),
-        }
-    }
+    // XML has no way to write these.
+    let text = text.replace(|sign| matches!(sign, '\0'..='\u{1f}' | '\u{fffe}' | '\u{ffff}'), " ");
+    out.push_str(&faultline_markup::escape(&text));
 }

@@ -124,9 +124,7 @@ pub(crate) fn read_fields<T: DeserializeOwned>(
     if let Value::Object(fields) = &mut tree {
         fields.retain(|field, _| is_wanted(field));
     }
-    read(&tree).map_err(|error| {
-        reworded(&error, Some(text.trim_start_matches('\u{feff}')), &tree).in_file(FILE_KIND)
-    })
+    read(&tree).map_err(|error| reworded(&error, Some(text), &tree).in_file(FILE_KIND))
 }
 
 impl QuestionFile {

@@ -12,6 +12,8 @@
 use super::lesson::Lesson;
 use super::markdown::is_name;
 use super::plan::Plan;
+use faultline_file_kind::decode;
+use faultline_markup::escape;
 use faultline_scenario::{self as scenario, document::parse_tree};
 use serde_json::Value;
 use std::collections::BTreeMap;
@@ -129,8 +131,9 @@ pub fn pack_plan(plan: &Plan, site: Files, pass_mark: Option<u8>) -> Result<Vec<
     for (name, path) in item_files(plan) {
         let content = site.get(&path).ok_or_else(|| PackError::MissingItem(path.clone()))?;
         if path == lesson_path(name) {
-            let lesson = Lesson::parse(&String::from_utf8_lossy(content)).map_err(|mistakes| {
-                PackError::Lesson { name: name.to_string(), why: mistakes[0].to_string() }
+            let lesson = Lesson::parse(&decode(content).0).map_err(|mistakes| PackError::Lesson {
+                name: name.to_string(),
+                why: mistakes[0].to_string(),
             })?;
             own.append(&mut own_files(name, &lesson, &site)?);
         }
@@ -191,7 +194,7 @@ fn own_files(name: &str, lesson: &Lesson, site: &Files) -> Result<Files, PackErr
     }
     for name in named.scenarios {
         let (path, content) = take(scenario_path(name), format!("{name}.json"))?;
-        scenario::parse(String::from_utf8_lossy(&content).trim_start_matches('\u{feff}'))
+        scenario::parse(&decode(&content).0)
             .map_err(|error| PackError::Scenario { name: name.to_string(), why: error.to_string() })?;
         own.insert(path, content);
     }
@@ -237,7 +240,7 @@ fn manifest(Activity { kind, name, title, pass_mark }: Activity, files: &Files) 
     let mastery = pass_mark.map(|mark| format!("\n        <adlcp:masteryscore>{mark}</adlcp:masteryscore>"));
     let mastery = mastery.unwrap_or_default();
     let title: String = title.chars().filter(|letter| !letter.is_control()).take(TITLE_CHARS_MAX).collect();
-    let title = title.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;");
+    let title = escape(&title);
     let files: String =
         files.keys().map(|path| format!("      <file href=\"{}\"/>\n", as_url(path))).collect();
     format!(

@@ -3,6 +3,10 @@
 //! What both the live page and the plain pages show is described once, as a [`Node`]. `faultline-page` turns it into Yew's
 //! virtual DOM, and `faultline-plain` into text. Where they differ, the description has a slot that each fills itself.
 
+mod text;
+
+pub use text::{Align, columns, escape};
+
 use std::convert::Infallible;
 use std::fmt::Display;
 

@@ -133,7 +133,7 @@ pub fn iframe(title: &str, height: u32) -> String {
     let (page, hash) = address.split_once('#').unwrap_or((&address, ""));
     let folder = page.rfind('/').map_or(page, |end| &page[..=end]);
     let search = crate::language::search();
-    let title = title.replace('&', "&amp;").replace('"', "&quot;");
+    let title = faultline_markup::escape(title);
     format!(
         "<iframe src=\"{folder}embed.html{search}#{hash}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" allow=\"fullscreen\" style=\"border: 0\"></iframe>"
     )

@@ -63,8 +63,10 @@ impl<'a> Site<'a> {
     /// Returns a text file. Data files come in the current language.
     pub(crate) fn text(&self, name: &str) -> Result<String, String> {
         let bytes = (self.read)(name).ok_or_else(|| format!("{name} is missing"))?;
-        let text = String::from_utf8(bytes).map_err(|_| format!("{name} is not saved as UTF-8"))?;
-        Ok(localise(name, text.trim_start_matches('\u{feff}').to_string()))
+        match faultline_file_kind::decode(&bytes) {
+            (text, None) => Ok(localise(name, text)),
+            (_, Some(line)) => Err(format!("line {line} of {name} is not UTF-8; save the file as UTF-8")),
+        }
     }
 
     /// Returns the entries of `static/FOLDER/index.json` that have a usable name.

@@ -4,6 +4,7 @@ use super::explanations;
 use super::run_report::{ClusterReport, Latencies, RunReport};
 use super::table::{self, fault_line, ran};
 use super::verdict::Verdict;
+use faultline_markup::{Align, columns};
 use faultline_measure::cause::{describe, is_rejection};
 use faultline_measure::written::{decimals, whole};
 use faultline_session::Session;
@@ -55,9 +56,8 @@ fn summary(report: &RunReport, ending: &Ending) -> Vec<String> {
     }
     for (cluster, came) in report.clusters.iter().zip(&ending.designs) {
         lines.extend([String::new(), format!("{}: {}", came.name, plain(&came.sentence))]);
-        let answers = answers(cluster, came);
-        let width = answers.iter().map(|(question, _)| question.chars().count()).max().unwrap_or(0);
-        lines.extend(answers.map(|(question, answer)| format!("  {question:width$}  {answer}")));
+        let rows = answers(cluster, came).map(|(question, answer)| [question.to_string(), answer]);
+        lines.extend(columns(rows, Align::Left).iter().map(|line| format!("  {line}")));
     }
     lines
 }

@@ -1,8 +1,8 @@
 //! Exports a design as Mermaid, for READMEs, or as draw.io, for design reviews. Names are escaped in both.
 
-use crate::markup::escape;
 use faultline_board::Kind;
 use faultline_board::layout::{room_for, tidy};
+use faultline_markup::escape;
 use faultline_scenario::kind::Shape;
 use faultline_scenario::meaning::Meaning;
 use faultline_session::frame::ClusterLayout;

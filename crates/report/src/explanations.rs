@@ -1,5 +1,6 @@
 //! A run's explanations, for `--json` and as text.
 
+use faultline_markup::{Align, columns};
 use faultline_session::Session;
 use faultline_session::explanation::{Explanation, Reason, explanations};
 use faultline_texts::text;
@@ -124,18 +125,15 @@ pub fn lines(session: &Session) -> Vec<String> {
     let mut lines = Vec::new();
     for Section { heading, designs } in sections(session) {
         lines.extend([String::new(), heading]);
-        let width = designs
+        let cells = designs
             .iter()
             .flat_map(|(_, rows)| rows)
-            .map(|(label, _)| label.chars().count())
-            .max()
-            .unwrap_or(0);
+            .map(|(label, sentence)| [label.to_string(), plain(sentence)]);
+        let mut aligned = columns(cells, Align::Left).into_iter();
         let indent = if session.clusters().len() > 1 { "    " } else { "  " };
         for (name, rows) in designs {
             lines.extend((session.clusters().len() > 1).then(|| format!("  {name}")));
-            lines.extend(
-                rows.iter().map(|(label, sentence)| format!("{indent}{label:width$}  {}", plain(sentence))),
-            );
+            lines.extend(aligned.by_ref().take(rows.len()).map(|line| format!("{indent}{line}")));
         }
     }
     lines

@@ -27,7 +27,6 @@ pub mod history_file;
 mod history_notes;
 mod linearize;
 pub mod markdown;
-pub mod markup;
 pub mod outcome;
 pub mod page;
 pub mod plots;

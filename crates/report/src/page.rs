@@ -3,10 +3,10 @@
 //! The page is self-contained, with no scripts, other files or network access. Its plots are SVG, drawn by
 //! the same code as the interactive charts. All text is escaped.
 
-use super::markup::escape;
 use super::plots::{Plots, WORDS};
 use super::run_report::{FaultReport, RunReport};
 use super::table;
+use faultline_markup::escape;
 use faultline_measure::written::whole;
 use faultline_session::Session;
 use faultline_session::frame::Severity;

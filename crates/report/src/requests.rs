@@ -3,6 +3,7 @@
 use crate::run_report::{Latency, latency};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimDuration;
+use faultline_markup::{Align, columns};
 use faultline_measure::written::whole;
 use faultline_quantity::Unit;
 use faultline_query::explanation::amount;
@@ -97,7 +98,7 @@ pub fn text(session: &Session) -> String {
         lines.extend(reports.iter().map(|(name, report)| report.cells(name)));
         if !reports.is_empty() {
             out.push('\n');
-            out.push_str(&aligned(&lines));
+            out.push_str(&(columns(lines, Align::RightFrom(1)).join("\n") + "\n"));
         }
         for (name, own) in
             reports.iter().filter_map(|(name, report)| Some((name, report.statements.as_ref()?)))
@@ -139,15 +140,4 @@ impl RequestReport {
         ];
         first.into_iter().chain(means.map(|mean| mean.map_or_else(|| "–".to_string(), amount))).collect()
     }
-}
-
-/// Aligns the first column to the left, and the others to the right.
-fn aligned(lines: &[Vec<String>]) -> String {
-    let width = |column: usize| {
-        lines.iter().filter_map(|line| line.get(column)).map(|cell| cell.chars().count()).max().unwrap_or(0)
-    };
-    let cell = |(column, cell): (usize, &String)| {
-        if column == 0 { format!("{cell:<0$}", width(0)) } else { format!("  {cell:>0$}", width(column)) }
-    };
-    lines.iter().map(|line| line.iter().enumerate().map(cell).collect::<String>() + "\n").collect()
 }

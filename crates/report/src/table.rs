@@ -6,6 +6,7 @@ use super::service::{ServiceReport, ViewsReport};
 use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
 use crate::consistency::LossReport;
+use faultline_markup::{Align, columns};
 use faultline_measure::written::{decimals, whole};
 use faultline_texts::text;
 use std::fmt::Write;
@@ -303,25 +304,14 @@ fn counted(cluster: &ClusterReport, figure: fn(&ServiceReport) -> Option<f64>) -
 /// Formats the whole report as text.
 pub fn text(report: &RunReport) -> String {
     let mut out = String::new();
-    let names: Vec<String> = report.clusters.iter().map(|cluster| cluster.name.clone()).collect();
     let _ = writeln!(out, "{} ({}), seed {}", report.title, report.scenario, report.seed);
     let _ = writeln!(out, "{}", ran(report));
-    let rows = rows(report);
-    let label_width = rows.iter().map(|row| width(&row.indented())).max().unwrap_or(0);
-    let widths: Vec<usize> = names
-        .iter()
-        .enumerate()
-        .map(|(at, name)| rows.iter().map(|row| width(&row.values[at])).max().unwrap_or(0).max(width(name)))
-        .collect();
-    let mut line = |label: &str, values: &[String]| {
-        let _ = write!(out, "{label}{}", " ".repeat(label_width - width(label)));
-        for (value, column) in values.iter().zip(&widths) {
-            let _ = write!(out, "  {}{value}", " ".repeat(column - width(value)));
-        }
-        out.push('\n');
-    };
-    line("", &names);
-    rows.iter().for_each(|row| line(&row.indented(), &row.values));
+    let names = report.clusters.iter().map(|cluster| cluster.name.clone());
+    let head = Vec::from_iter([String::new()].into_iter().chain(names));
+    let figures = rows(report).into_iter().map(|row| [vec![row.indented()], row.values].concat());
+    out.extend(
+        columns([head].into_iter().chain(figures), Align::RightFrom(1)).into_iter().map(|line| line + "\n"),
+    );
     for cluster in report.clusters.iter().filter(|cluster| !cluster.causes.is_empty()) {
         let causes: Vec<String> =
             cluster.causes.iter().map(|cause| format!("{} {}", whole(cause.count), cause.cause)).collect();
@@ -377,20 +367,10 @@ pub fn text(report: &RunReport) -> String {
 fn bill(out: &mut String, cluster: &ClusterReport) {
     for table in &cluster.bill {
         let _ = writeln!(out, "\n{}: {}", cluster.name, table.title);
-        let lines = || std::iter::once(&table.head).chain(&table.rows).filter(|line| !line.is_empty());
-        let columns = lines().map(Vec::len).max().unwrap_or(0);
-        let widest =
-            |column: usize| lines().filter_map(|line| line.get(column)).map(|cell| width(cell)).max();
-        let widths: Vec<usize> = (0..columns).map(|column| widest(column).unwrap_or(0)).collect();
-        for line in lines() {
-            let _ = write!(out, "  {}{}", line[0], " ".repeat(widths[0] - width(&line[0])));
-            for (cell, column) in line.iter().zip(&widths).skip(1) {
-                // Text is left-aligned, and numbers are right-aligned.
-                let space = if table.head.is_empty() { 0 } else { column - width(cell) };
-                let _ = write!(out, "  {}{cell}", " ".repeat(space));
-            }
-            out.push('\n');
-        }
+        let rows = std::iter::once(&table.head).chain(&table.rows).filter(|row| !row.is_empty());
+        // A table without a head has text, and the others have numbers.
+        let align = if table.head.is_empty() { Align::Left } else { Align::RightFrom(1) };
+        out.extend(columns(rows, align).iter().map(|line| format!("  {line}\n")));
         if !table.note.is_empty() {
             let _ = writeln!(out, "  {}", table.note);
         }
@@ -461,10 +441,6 @@ fn fault_line_for(fault: &FaultReport, has_views: bool) -> String {
         }
     });
     std::iter::once(what).chain(touched).collect::<Vec<String>>().join("; ")
-}
-
-fn width(text: &str) -> usize {
-    text.chars().count()
 }
 
 fn milliseconds(value: Option<f64>) -> String {

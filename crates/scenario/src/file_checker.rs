@@ -19,12 +19,12 @@ pub struct FileChecker<'a> {
 
 impl<'a> FileChecker<'a> {
     pub fn new(text: &'a str) -> FileChecker<'a> {
-        FileChecker { text, tree: parse_tree(text.trim_start_matches('\u{feff}')).unwrap_or_default() }
+        FileChecker { text, tree: parse_tree(text).unwrap_or_default() }
     }
 
     /// Returns the line (from 1) of a field. For a missing field, returns the line of the enclosing value.
     pub fn line(&self, field: &str) -> usize {
-        line_of(self.text.trim_start_matches('\u{feff}'), &steps_of(field))
+        line_of(self.text, &steps_of(field))
     }
 
     /// Returns an error for a field. `problem` is worded to follow the field's path.

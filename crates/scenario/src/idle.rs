@@ -44,7 +44,7 @@ pub fn without_idle(tree: &Value) -> Result<(Scenario, Vec<Idle>), ScenarioError
 /// Parses JSON text, and then removes invalid parts and wires as [`without_idle`] does. An error includes its
 /// line number.
 pub fn parse_without_idle(json: &str) -> Result<(Scenario, Vec<Idle>), ScenarioError> {
-    without_idle(&tree_of(json)?.0).map_err(|error| parse(json).err().unwrap_or(error))
+    without_idle(&tree_of(json)?).map_err(|error| parse(json).err().unwrap_or(error))
 }
 
 /// Returns the workload groups that any users part of any design names.

@@ -25,17 +25,15 @@ use serde_json::Value;
 
 /// Parses and validates a scenario file.
 pub fn parse(json: &str) -> Result<Scenario, ScenarioError> {
-    let (tree, json) = tree_of(json)?;
-    from_tree(&tree, Some(json))
+    from_tree(&tree_of(json)?, Some(json))
 }
 
-/// Parses JSON text, and returns the tree together with the text stripped of its byte order mark.
-pub fn tree_of(json: &str) -> Result<(Value, &str), ScenarioError> {
+/// Parses JSON text, up to the size limit.
+pub fn tree_of(json: &str) -> Result<Value, ScenarioError> {
     if json.len() > TEXT_BYTES_MAX {
         return Err(ScenarioError::TooLarge { bytes: json.len() });
     }
-    let json = json.trim_start_matches('\u{feff}');
-    Ok((parse_tree(json).map_err(|error| unreadable(error, json))?, json))
+    parse_tree(json).map_err(|error| unreadable(error, json))
 }
 
 /// Deserializes and validates a scenario from a JSON tree. If the source text is given, errors include line
@@ -83,11 +81,7 @@ pub fn read_file<T: DeserializeOwned>(
     json: &str,
     kinds: fn(&[Step]) -> Vec<String>,
 ) -> Result<T, ScenarioError> {
-    if json.len() > TEXT_BYTES_MAX {
-        return Err(ScenarioError::TooLarge { bytes: json.len() });
-    }
-    let json = json.trim_start_matches('\u{feff}');
-    let tree = parse_tree(json).map_err(|error| unreadable(error, json))?;
+    let tree = tree_of(json)?;
     read(&tree).map_err(|error| reworded_with(&error, Some(json), &tree, kinds))
 }
 

@@ -4,9 +4,9 @@ use super::drawn_defaults::written_out;
 use super::fault::ScheduledFault;
 use super::json_schema::json_schema;
 use super::schema::Scenario;
+use faultline_markup::{Align, columns};
 use faultline_setting::{Content, Ends, Field, Limits, Numbers, Settings, Shape, Type};
 use serde_json::{Value, json};
-use std::fmt::Write;
 
 /// A scenario value that can be set individually.
 pub struct Setting {
@@ -122,15 +122,7 @@ fn add(path: String, field: &Field, found: &mut Vec<Setting>) {
 
 /// Returns a text table of all settings: path, allowed values, default and help.
 pub fn settings_table() -> String {
-    let rows: Vec<[String; 4]> = settings().iter().chain(&fault_settings()).map(Setting::row).collect();
-    let width = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
-    let [path, right, default] = [0, 1, 2].map(width);
-    let mut table = String::new();
-    for [a, b, c, help] in &rows {
-        writeln!(table, "{a:path$}  {b:right$}  {c:default$}  {help}")
-            .expect("writing to a string cannot fail");
-    }
-    table
+    columns(settings().iter().chain(&fault_settings()).map(Setting::row), Align::Left).join("\n") + "\n"
 }
 
 impl Setting {

@@ -10,7 +10,6 @@ pub const CURLY_QUOTES: [char; 8] = ['“', '”', '„', '‘', '’', '‚', '
 /// Parses a JSON file that a person may have written or pasted. The error names a typing mistake if one is
 /// recognized, and always the line and column.
 pub fn parse_json(text: &str) -> Result<Value, String> {
-    let text = text.trim_start_matches('\u{feff}');
     parse_tree(text).map_err(|error| match in_json(text, &error) {
         Some(advice) => format!("{advice} (line {}, column {})", error.line(), error.column()),
         None => error.to_string(),

@@ -7,7 +7,7 @@ use faultline_workload::recorded::{self, Recording};
 
 /// Reads a file of recorded traffic. A file that is not representative of its traffic is refused.
 pub fn read_traffic(text: &str, time_scale: f64, key: recorded::KeyParts) -> Result<Recording, String> {
-    let mut recording = recorded::parse_keyed(text.as_bytes(), time_scale, key)
+    let mut recording = recorded::parse_keyed(text, time_scale, key)
         .and_then(Recording::representative)
         .map_err(|error| quote_english(&error.to_string()))?;
     let minutes = recording.end_ns() / 60_000_000_000;

@@ -3,6 +3,7 @@
 use super::error::CommandError;
 use super::output;
 use faultline_by_hand::anomalies::{Anomaly, ENGINES, levels, table};
+use faultline_markup::{Align, columns};
 use serde_json::json;
 use std::fmt::Write;
 use std::process::ExitCode;
@@ -27,13 +28,6 @@ fn text(table: &[Anomaly]) -> String {
         }
         rows.push(Vec::new());
     }
-    let width = |column: usize| {
-        rows.iter().filter_map(|row| row.get(column)).map(|cell| cell.chars().count()).max().unwrap_or(0)
-    };
-    let mut text = String::new();
-    for row in &rows {
-        let cells = row.iter().enumerate().map(|(column, cell)| format!("{cell:<0$}", width(column)));
-        let _ = writeln!(text, "{}", cells.collect::<Vec<String>>().join("  ").trim_end());
-    }
+    let text = columns(rows, Align::Left).join("\n") + "\n";
     table.iter().fold(text, |text, Anomaly { title, about, .. }| format!("{text}{title}: {about}\n"))
 }

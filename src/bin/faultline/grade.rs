@@ -18,6 +18,7 @@ use faultline_learn::hand_in::{HAND_IN_BYTES_MAX, printable};
 use faultline_learn::lab::is_lab;
 use faultline_learn::lesson::LESSON_BYTES_MAX;
 use faultline_learn::plan::submission::is_submission;
+use faultline_markup::{Align, columns};
 use faultline_report::csv::Style;
 use faultline_sweep::pool::in_order;
 use serde_json::{Value, json};
@@ -386,14 +387,9 @@ fn answer(part: &Part, points: f64) -> String {
 fn table(head: &[&str], rows: impl Iterator<Item = (Vec<String>, Vec<String>)>) -> String {
     let rows: Vec<_> =
         std::iter::once((head.iter().map(ToString::to_string).collect(), Vec::new())).chain(rows).collect();
-    let width =
-        |column: usize| rows.iter().map(|(cells, _)| cells[column].chars().count()).max().unwrap_or(0);
-    let widths: Vec<usize> = (0..head.len()).map(width).collect();
     let mut text = String::new();
-    for (cells, beneath) in &rows {
-        let padded =
-            |(cell, width): (&String, &usize)| cell.clone() + &" ".repeat(width + 2 - cell.chars().count());
-        text.push_str(cells.iter().zip(&widths).map(padded).collect::<String>().trim_end());
+    for (line, (_, beneath)) in columns(rows.iter().map(|(cells, _)| cells), Align::Left).iter().zip(&rows) {
+        text.push_str(line);
         text.push('\n');
         text.extend(beneath.iter().map(|line| format!("    {line}\n")));
     }

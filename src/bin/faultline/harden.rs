@@ -6,6 +6,7 @@ use super::right_size::cluster_of;
 use super::{exit_code, input, jobs_parser, output};
 use clap::Args;
 use faultline_harden::{Hardening, Repair, Request, Row, Spot, Trial, default_promises, threads};
+use faultline_markup::{Align, columns};
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
@@ -147,7 +148,7 @@ fn as_text(hardening: &Hardening) -> String {
 }
 
 fn write_rows(out: &mut String, rows: &[&Row]) {
-    let width = rows.iter().map(|row| row.title.chars().count()).max().unwrap_or_default();
+    let mut cells = Vec::new();
     for row in rows {
         let lines = row.trials.iter().flat_map(|trial| {
             let mut lines = vec![trial.outcome()];
@@ -157,10 +158,10 @@ fn write_rows(out: &mut String, rows: &[&Row]) {
             }
             lines
         });
-        for (place, line) in lines.enumerate() {
-            let _ = writeln!(out, "  {:<width$}  {line}", if place == 0 { &row.title } else { "" });
-        }
+        let titles = [row.title.clone()].into_iter().chain(std::iter::repeat(String::new()));
+        cells.extend(titles.zip(lines).map(<[String; 2]>::from));
     }
+    out.extend(columns(cells, Align::Left).iter().map(|line| format!("  {line}\n")));
 }
 
 fn verdict_name(verdict: Verdict) -> &'static str {

@@ -8,7 +8,7 @@ use faultline_board::Kind;
 use faultline_check::calls::Call;
 use faultline_check::import::{self, Format, ImportError, json_lines};
 use faultline_content::presets::{self, PRESETS, Preset};
-use faultline_file_kind::{Content, Kind as FileKind, Opened, content, recognise};
+use faultline_file_kind::{Content, Kind as FileKind, Opened, content, decode, recognise};
 use faultline_scenario::design::as_drawn;
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::idle::Idle;
@@ -264,7 +264,7 @@ pub fn history(path: &Path, format: Option<Format>) -> Result<(Vec<Call>, Format
         .map_err(unreadable)?
         > 0
     {
-        reader.take(String::from_utf8_lossy(&line).trim_start_matches('\u{feff}')).map_err(refused)?;
+        reader.take(&decode(&line).0).map_err(refused)?;
         line.clear();
     }
     Ok((reader.finish(), Format::Jsonl))
@@ -307,26 +307,41 @@ pub fn text_up_to(path: &Path, bytes_max: usize) -> Result<String, CommandError>
     decoded(path, bytes)
 }
 
+/// Decodes a file that has to be valid text throughout.
 fn decoded(path: &Path, bytes: Vec<u8>) -> Result<String, CommandError> {
-    let problem = match content(bytes) {
-        Content::Text { text, damaged_at: None } => {
-            if let Ok((tree, _)) = tree_of(&text) {
-                terminal::note_names(&tree);
-            }
-            return Ok(text);
-        }
-        Content::Text { damaged_at: Some(line), .. } => format!(
-            "line {line} is not UTF-8, but probably in an encoding of Windows (ANSI, Windows-1252); save it as UTF-8 and try again"
-        ),
-        Content::Other { .. } => {
-            "it is not a text file; if it is an archive or an office document, save it as plain text"
-                .to_string()
-        }
-    };
-    Err(CommandError::Unreadable {
+    let (text, damaged_at) = lossy_text(path, &bytes)?;
+    if let Some(line) = damaged_at {
+        return Err(invalid_data(
+            path,
+            format!(
+                "line {line} is not UTF-8, but probably in an encoding of Windows (ANSI, Windows-1252); save it as UTF-8 and try again"
+            ),
+        ));
+    }
+    if let Ok(tree) = tree_of(&text) {
+        terminal::note_names(&tree);
+    }
+    Ok(text)
+}
+
+/// Decodes a text file, and returns it with its first invalid line.
+fn lossy_text(path: &Path, bytes: &[u8]) -> Result<(String, Option<usize>), CommandError> {
+    match content(bytes) {
+        Content::Text { text, damaged_at } => Ok((text, damaged_at)),
+        Content::Other { format, .. } => Err(invalid_data(
+            path,
+            format!(
+                "it is not a text file: it is {format}; unpack it, or save it as plain text or CSV in UTF-8"
+            ),
+        )),
+    }
+}
+
+fn invalid_data(path: &Path, problem: String) -> CommandError {
+    CommandError::Unreadable {
         path: path.to_path_buf(),
         error: io::Error::new(io::ErrorKind::InvalidData, problem),
-    })
+    }
 }
 
 /// Reads recorded traffic from a file. Lines beyond the size limit are counted but not kept.
@@ -341,7 +356,8 @@ pub fn recording(traffic: &Traffic) -> Result<Option<Rc<Recording>>, CommandErro
     if let (true, Some(end)) = (left > 0, bytes.iter().rposition(|byte| *byte == b'\n')) {
         bytes.truncate(end);
     }
-    let mut recording = recorded::parse_keyed(&bytes, traffic.time_scale, traffic.key)
+    let (text, _) = lossy_text(path, &bytes)?;
+    let mut recording = recorded::parse_keyed(&text, traffic.time_scale, traffic.key)
         .and_then(Recording::representative)
         .map_err(|error| CommandError::Recording { path: path.to_path_buf(), error })?;
     recording.skipped += left;

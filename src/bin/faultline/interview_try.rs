@@ -14,6 +14,7 @@ use faultline_interview::grade::Grade;
 use faultline_interview::question_file::QuestionFile;
 use faultline_interview::review::Review;
 use faultline_interview::work::Results;
+use faultline_markup::{Align, columns};
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::error::UnknownName;
 use serde_json::{Value, json};
@@ -156,10 +157,5 @@ fn differences(comparison: &Comparison) -> String {
         .iter()
         .map(|row| [format!("{}.{}", row.part, row.path), shown(&row.own), shown(&row.model)]);
     let heading = ["Differences", "your design", "the model answer"].map(String::from);
-    let rows = Vec::from_iter([heading].into_iter().chain(drawn).chain(settings));
-    let [first, second] =
-        [0, 1].map(|column| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0));
-    rows.iter().fold("\n".to_string(), |text, [what, own, model]| {
-        format!("{text}{what:<first$}  {own:<second$}  {model}\n")
-    })
+    format!("\n{}\n", columns([heading].into_iter().chain(drawn).chain(settings), Align::Left).join("\n"))
 }

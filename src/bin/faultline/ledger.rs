@@ -4,6 +4,7 @@ use super::error::CommandError;
 use super::input;
 use super::{LedgerOptions, VIOLATED, output};
 use faultline_check::split::WriteOutcome;
+use faultline_markup::{Align, columns};
 use faultline_report::csv::line;
 use faultline_report::cut_ledger::{self, COLUMNS, CutLedger, healed_cuts};
 use serde_json::{Value, json};
@@ -66,22 +67,14 @@ fn as_json(cluster: &str, ledger: &CutLedger) -> Value {
 fn table(out: &mut String, cluster: &str, ledger: &CutLedger) {
     let _ = writeln!(out, "{cluster}, {}: {} writes were accepted", ledger.fault, ledger.writes.len());
     let rows = ledger.table();
-    let width = WriteOutcome::ALL
-        .iter()
-        .map(|outcome| cut_ledger::words(*outcome).chars().count())
-        .max()
-        .unwrap_or(0);
-    let _ = write!(out, "  {:width$}", "");
-    for (side, _) in &rows {
-        let _ = write!(out, "  {side:>14}");
-    }
+    let mut cells = vec![Vec::from_iter(
+        [String::new()].into_iter().chain(rows.iter().map(|(side, _)| side.to_string())),
+    )];
     for (at, outcome) in WriteOutcome::ALL.into_iter().enumerate() {
-        let _ = write!(out, "\n  {:width$}", cut_ledger::words(outcome));
-        for (side, counts) in &rows {
-            let _ = write!(out, "  {:>1$}", counts[at], side.chars().count().max(14));
-        }
+        let counts = rows.iter().map(|(_, counts)| counts[at].to_string());
+        cells.push([cut_ledger::words(outcome).to_string()].into_iter().chain(counts).collect());
     }
-    out.push('\n');
+    out.extend(columns(cells, Align::RightFrom(1)).iter().map(|line| format!("  {line}\n")));
     if ledger.left_out > 0 {
         let _ = writeln!(out, "  and {} more writes, which are not looked at", ledger.left_out);
     }

@@ -3,6 +3,7 @@
 use super::error::CommandError;
 use super::output::{print, print_json};
 use clap::Args;
+use faultline_markup::{Align, columns};
 use serde_json::Value;
 use std::process::ExitCode;
 
@@ -22,15 +23,14 @@ impl ListOptions {
     /// Prints each entry's `name`, followed by the field named by `short`, or by `long` with `--long`.
     pub fn print(&self, entries: &[Value], short: &str, long: &str) -> Result<ExitCode, CommandError> {
         let field = |entry: &Value, name: &str| entry[name].as_str().unwrap_or_default().to_string();
-        let width = entries.iter().map(|entry| field(entry, "name").len()).max().unwrap_or(0);
-        let line = |entry: &Value| {
-            let with = |text| format!("{:width$}  {}", field(entry, "name"), field(entry, text));
-            (if self.long { with(long) } else { fitted(with(short)) }) + "\n"
-        };
+        let text = if self.long { long } else { short };
+        let lines =
+            columns(entries.iter().map(|entry| [field(entry, "name"), field(entry, text)]), Align::Left);
+        let line = |line: String| (if self.long { line } else { fitted(line) }) + "\n";
         if self.json {
             print_json(&entries)?
         } else {
-            print(&entries.iter().map(line).collect::<String>())?
+            print(&lines.into_iter().map(line).collect::<String>())?
         }
         Ok(ExitCode::SUCCESS)
     }

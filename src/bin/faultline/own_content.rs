@@ -81,9 +81,11 @@ pub fn files(folder: &Path, site: &Files) -> Result<Files, CommandError> {
 /// Puts an entry into the index of a kind of content, in place of one for the same file.
 fn list(added: &mut Files, site: &Files, kind: &str, entry: Value) -> Result<(), CommandError> {
     let index = format!("static/{kind}/index.json");
-    let text =
-        added.get(&index).or(site.get(&index)).map_or("[]".into(), |bytes| String::from_utf8_lossy(bytes));
-    let Ok(Value::Array(mut entries)) = parse_tree(text.trim_start_matches('\u{feff}')) else {
+    let text = added
+        .get(&index)
+        .or(site.get(&index))
+        .map_or("[]".into(), |bytes| faultline_file_kind::decode(bytes).0);
+    let Ok(Value::Array(mut entries)) = parse_tree(&text) else {
         return Err(CommandError::Site(format!(
             "the site's {index} is not a list in JSON; correct it, or write a new site"
         )));

@@ -102,7 +102,6 @@ pub fn read(text: &str, format: Option<Format>) -> Result<(Vec<Call>, Format), I
     if text.len() > TEXT_BYTES_MAX {
         return Err(ImportError::TooLarge { bytes: text.len() });
     }
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     // A list of all events may be printed on one line.
     for (number, line) in text.lines().enumerate().skip(usize::from(text.starts_with(['[', '(']))) {
         if line.len() > LINE_BYTES_MAX {

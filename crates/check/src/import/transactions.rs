@@ -71,7 +71,6 @@ pub fn read(
     if text.len() > TEXT_BYTES_MAX {
         return Err(ImportError::TooLarge { bytes: text.len() });
     }
-    let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     let format = format.unwrap_or_else(|| detect(text));
     let mut pairing = Pairing { workload, transactions: Vec::new(), open: BTreeMap::new(), events: 0 };
     let no_event = |line, text: &str| {

@@ -105,7 +105,7 @@ services:
 #[test]
 fn the_first_version_of_the_format_and_json_are_read() {
     assert_eq!(
-        wires("\u{feff}web:\r\n  build: .\r\n  links:\r\n   - db\r\ndb:\r\n  image: mysql\r\n"),
+        wires("web:\r\n  build: .\r\n  links:\r\n   - db\r\ndb:\r\n  image: mysql\r\n"),
         "people>web web>db"
     );
     assert_eq!(wires(r#"{"services": {"db": {"image": "mysql"}}}"#), "people>db");

@@ -216,7 +216,7 @@ impl ModelAnswer {
     /// Reads what [`ModelAnswer::as_sql`] writes.
     pub fn from_sql(text: &str) -> ModelAnswer {
         let (mut answer, mut request) = (ModelAnswer::default(), None);
-        for line in text.trim_start_matches('\u{feff}').lines() {
+        for line in text.lines() {
             let comment = line.trim().strip_prefix("--").map(str::trim);
             if let Some(name) = comment.and_then(|comment| comment.strip_prefix("request:")) {
                 request = Some(name.trim().to_string());

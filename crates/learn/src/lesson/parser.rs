@@ -95,8 +95,8 @@ impl Lesson {
         if text.len() > LESSON_BYTES_MAX {
             return Err(vec![Problem::TooLarge(text.len()).at(1)]);
         }
-        // Normalises the byte-order mark and line endings, so that the hash does not depend on the editor.
-        let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+        // A browser decodes a fetched lesson, and keeps the line endings. The hash must not depend on them.
+        let text = text.replace("\r\n", "\n");
         let Some((front, front_line, body, body_line)) = split(&text) else {
             return Err(vec![Problem::NoFrontMatter.at(1)]);
         };

@@ -6,7 +6,7 @@
 use super::{Case, ProgramFigure};
 use faultline_lab_model::MS;
 use faultline_lab_model::figure::{Event, Message, Run, Step};
-use faultline_report::markup::escape;
+use faultline_markup::escape;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::{localised, separator, text};
 use std::fmt::Write;

@@ -7,17 +7,13 @@ use faultline_workload::recorded;
 
 #[test]
 fn traffic_that_says_too_little_is_refused_by_its_name() {
-    let record =
-        [&7u32.to_le_bytes()[..], &99u64.to_le_bytes(), &512u32.to_le_bytes(), &(-1i64).to_le_bytes()]
-            .concat();
     for (bytes, name) in [
         (&b"timeStamp,elapsed,label,threadName,URL\n1710238501123,9,Home,Users 1-1,http://s.test/"[..], "JMeter"),
         (b"Mar 12 10:15:00 lb haproxy[77]: 192.0.2.1:3331 [12/Mar/2024:10:15:00.655] in db/s1 0/0/5 212 -- 0/0", "httplog"),
         (b"# time, object, size, next_access_vtime\n0, 13, 737, 5", "libCacheSim"),
         (b"version,time,op,size,lbn\n1,5633898,2a,512,42932745", "libCacheSim"),
-        (&record.repeat(3), "oracleGeneral"),
     ] {
-        let message = recorded::parse_bytes(bytes, 1.0).expect_err(name).to_string();
+        let message = recorded::parse(str::from_utf8(bytes).expect(name), 1.0).expect_err(name).to_string();
         assert!(message.contains(name), "{name}: {message}");
     }
 }

@@ -202,3 +202,17 @@ fn a_broken_scenario_is_one_so_that_its_reader_says_what_is_wrong() {
     assert_eq!(kind(&text), Kind::Scenario);
     assert!(matches!(scenario::parse(&text), Err(ScenarioError::Unreadable { line: 3, .. })));
 }
+
+#[test]
+fn text_is_the_same_whichever_editor_saved_it() {
+    let text = "; Müller €\n{}\n";
+    for line_end in ["\n", "\r\n", "\r"] {
+        let marked = format!("\u{feff}{}", text.replace('\n', line_end));
+        let utf_16 = |order: fn(u16) -> [u8; 2]| Vec::from_iter(marked.encode_utf16().flat_map(order));
+        let utf_8 = marked.as_bytes();
+        for bytes in [&utf_8[3..], utf_8, &utf_16(u16::to_le_bytes), &utf_16(u16::to_be_bytes)] {
+            assert_eq!(faultline_file_kind::decode(bytes), (text.to_string(), None), "{bytes:?}");
+        }
+    }
+    assert_eq!(faultline_file_kind::decode(b"a\rM\xfcller\r").1, Some(2), "Windows-1252 is not guessed");
+}

@@ -13,7 +13,7 @@ pub async fn save(name: &str, mut own: Files, pass_mark: Option<u8>) -> Result<(
     let path = scorm::lesson_path(name);
     fetch(&mut own, vec![path.clone(), scorm::LIST.to_string()]).await?;
     let content = |path: &str| own.get(path).ok_or_else(|| text!("page.file-failed", name = path));
-    let lesson = Lesson::parse(&String::from_utf8_lossy(content(&path)?))
+    let lesson = Lesson::parse(&faultline_file_kind::decode(content(&path)?).0)
         .map_err(|mistakes| mistakes[0].to_string())?;
     let mut paths = scorm::site_files(content(scorm::LIST)?).map_err(|error| error.to_string())?;
     paths.extend(paths_of(&lesson));
@@ -33,7 +33,7 @@ pub async fn save_plan(plan: &Plan, pass_mark: Option<u8>) -> Result<(), String>
     let list = files.get(scorm::LIST).ok_or_else(|| text!("page.file-failed", name = scorm::LIST))?;
     let mut paths = scorm::site_files(list).map_err(|error| error.to_string())?;
     for content in plan.lessons().into_iter().filter_map(|name| files.get(&scorm::lesson_path(name))) {
-        paths.extend(Lesson::parse(&String::from_utf8_lossy(content)).iter().flat_map(paths_of));
+        paths.extend(Lesson::parse(&faultline_file_kind::decode(content).0).iter().flat_map(paths_of));
     }
     fetch(&mut files, paths).await?;
     let zip = scorm::pack_plan(plan, files, pass_mark).map_err(|error| error.to_string())?;

@@ -49,6 +49,9 @@ pub struct Tokens<'t> {
     pub comments: Vec<Token<'t>>,
 }
 
+/// SQL inside a JSON string has not been through a file's decoding, so its lines can end in either.
+const LINE_ENDS: [char; 2] = ['\n', '\r'];
+
 pub fn split(whole: &str) -> Result<Tokens<'_>, QueryError> {
     at_most(whole.len(), TEXT_BYTES_MAX, 1, text!("sql.of.bytes"))?;
     // MySQL escapes a quote with a backslash. PostgreSQL's dumps say that they do not.
@@ -56,12 +59,13 @@ pub fn split(whole: &str) -> Result<Tokens<'_>, QueryError> {
     let mut tokens = Tokens { statements: Vec::new(), comments: Vec::new() };
     let (mut rest, mut statement, mut line, mut counted) = (whole, Vec::<Token>::new(), 1, 0);
     loop {
-        rest = rest.trim_start_matches(|letter: char| letter.is_whitespace() || letter == '\u{feff}');
+        rest = rest.trim_start();
         if rest.is_empty() && statement.is_empty() {
             return Ok(tokens);
         }
         let offset = whole.len() - rest.len();
-        line += whole[std::mem::replace(&mut counted, offset)..offset].matches('\n').count();
+        let passed = &whole[std::mem::replace(&mut counted, offset)..offset];
+        line += passed.matches(LINE_ENDS).count() - passed.matches("\r\n").count();
         let (kind, text) = match next(&mut rest, has_escapes) {
             _ if offset == whole.len() => (Kind::End, ""),
             Ok((Kind::Symbol, ";")) => (Kind::End, ";"),
@@ -105,7 +109,7 @@ fn after_prompt<'t>(word: &Token, rest: &'t str) -> Option<&'t str> {
 /// Skips the stored routines that follow MySQL's `DELIMITER ;;`, up to the line that restores the semicolon.
 fn after_routines(rest: &str) -> &str {
     let mut end = 0;
-    for line in rest.split_inclusive('\n') {
+    for line in rest.split_inclusive(LINE_ENDS) {
         let words = Vec::from_iter(line.split_whitespace());
         let restores = match words[..] {
             [";"] => end == 0,
@@ -124,7 +128,7 @@ fn next<'t>(input: &mut &'t str, has_escapes: bool) -> Result<(Kind, &'t str), F
     let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
     let digits = || take_while(1.., '0'..='9');
     let comment = alt((
-        preceded(alt(("--", "//", "#", "\\")), take_till(0.., '\n')),
+        preceded(alt(("--", "//", "#", "\\")), take_till(0.., LINE_ENDS)),
         delimited("/*", take_until(0.., "*/"), "*/"),
     ));
     let number = (digits(), opt(('.', digits())), not(one_of(is_of_word))).take();

@@ -15,7 +15,8 @@ const CASSANDRA: &str = include_str!("../../../../tests/inputs/tables/cqlsh.cql"
 #[test]
 fn dumps_of_mysql_and_postgresql_give_the_same_keys_and_list_what_was_skipped() {
     for (dump, skipped) in [(MYSQL, "INSERT"), (POSTGRES, "CREATE FUNCTION")] {
-        for text in [dump.to_string(), dump.to_lowercase(), format!("\u{feff}{}", dump.replace('\n', "\r\n"))]
+        for text in
+            [dump.to_string(), dump.to_lowercase(), dump.replace('\n', "\r\n"), dump.replace('\n', "\r")]
         {
             let declared = read_tables(&text, Store::HashShards).unwrap();
             let [posts, users] = &declared.schema.tables[..] else { panic!("{declared:?}") };

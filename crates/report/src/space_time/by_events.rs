@@ -3,7 +3,7 @@
 use super::Diagram;
 use super::axis::Axis;
 use super::svg::{Layout, seconds};
-use crate::markup::escape;
+use faultline_markup::escape;
 use std::fmt::Write;
 
 /// The widths of the column of names, and of the margins at the left and right of the events, in pixels.

@@ -4,7 +4,7 @@
 
 use super::axis::Axis;
 use super::{Arrow, Band, Bar, Diagram, Flag, Lane, Tone, Use};
-use crate::markup::escape;
+use faultline_markup::escape;
 use faultline_texts::text;
 use std::fmt::Write;
 

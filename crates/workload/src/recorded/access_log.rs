@@ -42,7 +42,7 @@ pub(super) struct Lines {
 
 impl Lines {
     /// Infers the position of the status and size fields by majority vote over the sample lines.
-    pub(super) fn learn(&mut self, lines: &[Cow<str>]) {
+    pub(super) fn learn(&mut self, lines: &[&str]) {
         let mut votes = [0; BEFORE_STATUS_MAX + 1];
         for line in lines {
             let Some((_, rest)) = time(line).ok().and_then(|(_, _, rest)| request(rest).ok()) else {

@@ -10,7 +10,6 @@ use super::columns::{Columns, unit_since_1970};
 use super::jmeter::{Parents, Sample};
 use super::number::{DecimalMark, Notation, is_shortened, number, shows};
 use super::{Entry, LineError, quoted};
-use std::borrow::Cow;
 
 /// Maximum number of fields per line.
 const FIELDS_MAX: usize = 64;
@@ -107,7 +106,7 @@ impl Lines {
 
     /// Infers the decimal mark, time unit and operation column from the sample lines. Returns notes on
     /// anything unusual.
-    pub(super) fn learn(&mut self, lines: &[Cow<str>]) -> Vec<String> {
+    pub(super) fn learn(&mut self, lines: &[&str]) -> Vec<String> {
         let (mut points, mut commas) = (0u32, 0u32);
         let (mut times, mut rows) = (Vec::new(), Vec::new());
         for line in lines {

@@ -5,7 +5,6 @@ use super::columns::Columns;
 use super::number::Notation;
 use super::{Entry, LineError};
 use serde_json::Value;
-use std::borrow::Cow;
 
 /// Maximum number of JSON fields examined, and their maximum nesting depth.
 const FIELDS_MAX: usize = 200;
@@ -23,7 +22,7 @@ pub(super) struct Lines {
 
 impl Lines {
     /// Creates a parser from the fields found in the sample lines, or explains why they are insufficient.
-    pub(super) fn learn(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Lines, String> {
+    pub(super) fn learn(lines: &[&str], notes: &mut Vec<String>) -> Result<Lines, String> {
         let mut paths = Vec::new();
         let mut objects: Vec<Value> =
             lines.iter().filter_map(|line| serde_json::from_str(line).ok()).collect();

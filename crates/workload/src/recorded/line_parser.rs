@@ -5,7 +5,6 @@ use super::container_log::ContainerLine;
 use super::csv::{LAYOUTS, SEPARATORS, unknown_header};
 use super::proxy_log::Proxy;
 use super::{Entry, Format, LineError, RecordingError, access_log, csv, json_lines};
-use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The directive that names the columns of a W3C extended log.
@@ -28,10 +27,7 @@ pub(super) enum LineParser {
 impl LineParser {
     /// Detects the format from the first non-blank lines, and appends findings to `notes`. Returns `None` if
     /// no parser reads any line.
-    pub(super) fn of(
-        lines: &[Cow<str>],
-        notes: &mut Vec<String>,
-    ) -> Result<Option<LineParser>, RecordingError> {
+    pub(super) fn of(lines: &[&str], notes: &mut Vec<String>) -> Result<Option<LineParser>, RecordingError> {
         let printed: Vec<ContainerLine> = lines.iter().filter_map(|line| ContainerLine::of(line)).collect();
         if 2 * printed.len() > lines.len() {
             return LineParser::of_container(&printed, notes).map(Some);
@@ -51,9 +47,9 @@ impl LineParser {
         printed: &[ContainerLine],
         notes: &mut Vec<String>,
     ) -> Result<LineParser, RecordingError> {
-        let mut groups: BTreeMap<(&str, bool), Vec<Cow<str>>> = BTreeMap::new();
+        let mut groups: BTreeMap<(&str, bool), Vec<&str>> = BTreeMap::new();
         for ContainerLine { service, line, .. } in printed {
-            groups.entry((service.as_str(), line.starts_with('{'))).or_default().push(line.into());
+            groups.entry((service.as_str(), line.starts_with('{'))).or_default().push(line);
         }
         let refusal = "the log of a container whose program prints no requests; let it print its access log";
         let (mut best, mut most) = (Err(RecordingError::Known(refusal)), 0);
@@ -79,10 +75,10 @@ impl LineParser {
         Ok(LineParser::Container(Box::new(inner)))
     }
 
-    fn by_lines(lines: &[Cow<str>], notes: &mut Vec<String>) -> Result<Option<LineParser>, RecordingError> {
+    fn by_lines(lines: &[&str], notes: &mut Vec<String>) -> Result<Option<LineParser>, RecordingError> {
         let Some(first) = lines.first().map(|line| line.trim()) else { return Ok(None) };
         let next = lines.get(1).map(|line| line.trim());
-        let is_object = |line: &&Cow<str>| line.starts_with('{') && line.trim_end().ends_with('}');
+        let is_object = |line: &&&str| line.starts_with('{') && line.trim_end().ends_with('}');
         // A banner or a Markdown fence may precede the objects.
         if first.starts_with('{')
             || !first.starts_with('[') && 2 * lines.iter().filter(is_object).count() > lines.len()
@@ -113,10 +109,7 @@ impl LineParser {
         LineParser::without_header(lines, notes)
     }
 
-    fn without_header(
-        lines: &[Cow<str>],
-        notes: &mut Vec<String>,
-    ) -> Result<Option<LineParser>, RecordingError> {
+    fn without_header(lines: &[&str], notes: &mut Vec<String>) -> Result<Option<LineParser>, RecordingError> {
         let mut log = access_log::Lines::default();
         log.learn(lines);
         let of_log = lines.iter().filter(|line| log.read(line).is_ok()).count();
@@ -198,7 +191,7 @@ fn several_services(of_requests: Vec<&str>) -> Option<String> {
 }
 
 /// Returns the index of the first line for which `is` returns a value, with that value.
-fn find<'l, T>(lines: &'l [Cow<str>], is: impl Fn(&'l str) -> Option<T>) -> Option<(usize, T)> {
+fn find<'l, T>(lines: &'l [&str], is: impl Fn(&'l str) -> Option<T>) -> Option<(usize, T)> {
     lines.iter().enumerate().find_map(|(place, line)| Some((place, is(line)?)))
 }
 

@@ -34,7 +34,6 @@ mod address;
 mod columns;
 mod container_log;
 mod csv;
-pub mod encoding;
 mod jmeter;
 mod json_lines;
 mod line_parser;
@@ -45,7 +44,6 @@ mod timestamp;
 
 pub use address::KeyParts;
 
-use encoding::Text;
 use number::{Notation, NumberError, number};
 use reading::RecordingBuilder;
 use serde::{Deserialize, Serialize};
@@ -186,8 +184,6 @@ pub enum RecordingError {
         "the recording is empty; it must be CSV (time_ms, operation, key, bytes) or a web server's access log"
     )]
     Empty,
-    #[error("the recording is {0}")]
-    NotText(&'static str),
     /// The file's format was recognised, but no operations can be read from it.
     #[error("the recording is {0}")]
     Refused(String),
@@ -195,12 +191,11 @@ pub enum RecordingError {
     #[error("the recording is {0}")]
     Known(&'static str),
     #[error(
-        "none of the {skipped} lines can be read{}; the recording must be CSV (time_ms, operation, key, bytes) \
+        "none of the {skipped} lines can be read; the recording must be CSV (time_ms, operation, key, bytes) \
          or a web server's access log in the common or combined format{}",
-        if *is_utf_16 { " as text in UTF-16" } else { "" },
         Listed(first)
     )]
-    Unreadable { skipped: u64, first: Vec<SkippedLine>, is_utf_16: bool },
+    Unreadable { skipped: u64, first: Vec<SkippedLine> },
     #[error("{what}; the rest would be no picture of this traffic{}", Listed(reasons))]
     Lost { what: String, reasons: Vec<SkippedFor> },
 }
@@ -215,28 +210,15 @@ impl<T: fmt::Display> fmt::Display for Listed<'_, T> {
 
 /// Reads a recording; times are multiplied by `time_scale`.
 pub fn parse(text: &str, time_scale: f64) -> Result<Recording, RecordingError> {
-    parse_bytes(text.as_bytes(), time_scale)
+    parse_keyed(text, time_scale, KeyParts::default())
 }
 
-/// Parses a recording from raw bytes, detecting the text encoding.
-pub fn parse_bytes(bytes: &[u8], time_scale: f64) -> Result<Recording, RecordingError> {
-    parse_keyed(bytes, time_scale, KeyParts::default())
-}
-
-/// Parses a recording from raw bytes, building keys from the given URL parts.
-pub fn parse_keyed(bytes: &[u8], time_scale: f64, key: KeyParts) -> Result<Recording, RecordingError> {
+/// Reads a recording, building keys from the given URL parts.
+pub fn parse_keyed(text: &str, time_scale: f64, key: KeyParts) -> Result<Recording, RecordingError> {
     if !(TIME_SCALE_MIN..=TIME_SCALE_MAX).contains(&time_scale) {
         return Err(RecordingError::TimeScale(time_scale));
     }
-    let text = Text::of(bytes)?;
-    RecordingBuilder::of(&text, key)?.finish(time_scale, text.encoding)
-}
-
-/// Decodes a recording file to text, such that [`parse`] on the text equals [`parse_bytes`] on the file.
-pub fn text_of(bytes: &[u8]) -> Result<String, RecordingError> {
-    let text = Text::of(bytes)?;
-    let lines: Vec<Cow<str>> = text.lines().map(|line| text.decoded(line)).collect();
-    Ok(lines.join("\n"))
+    RecordingBuilder::of(text, key)?.finish(time_scale)
 }
 
 impl Recording {

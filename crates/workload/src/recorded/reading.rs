@@ -1,6 +1,5 @@
 //! Builds a recording line by line: collects operations, counts skipped lines, and normalises times and keys.
 
-use super::encoding::{Encoding, Text};
 use super::line_parser::LineParser;
 use super::{
     Account, CLOSED_GAP_MS, EXCERPT_CHARS_MAX, Entry, GAP_MS_MAX, KEYS_MAX, KeyParts, LINE_BYTES_MAX,
@@ -8,7 +7,6 @@ use super::{
     SkippedFor, SkippedLine, Stamp, TEXT_BYTES_MAX, access_log, address, csv,
 };
 use faultline_engine::order::{key_of, places_by};
-use std::borrow::Cow;
 use std::collections::BTreeMap;
 
 /// Number of leading lines used to detect a file's format.
@@ -57,44 +55,47 @@ pub(super) struct RecordingBuilder {
 }
 
 impl RecordingBuilder {
-    pub(super) fn of(text: &Text, key_parts: KeyParts) -> Result<RecordingBuilder, RecordingError> {
+    pub(super) fn of(text: &str, key_parts: KeyParts) -> Result<RecordingBuilder, RecordingError> {
         let mut reading =
             RecordingBuilder { parser: detect_format(text)?, key_parts, ..RecordingBuilder::default() };
         if let Some((LineParser::Table(table), _)) = &mut reading.parser
             && table.looks_ahead()
         {
             let lines = text.lines().filter(|line| line.len() <= LINE_BYTES_MAX).take(2 * OPERATIONS_MAX);
-            lines.for_each(|line| drop(table.read(&text.decoded(line))));
+            lines.for_each(|line| drop(table.read(line)));
         }
         let mut read = 0;
         for (index, line) in text.lines().enumerate() {
             read += line.len() + 1;
-            reading.line(index as u64 + 1, line, text, read > TEXT_BYTES_MAX + 1);
+            reading.line(index as u64 + 1, line, read > TEXT_BYTES_MAX + 1);
         }
         Ok(reading)
     }
 
-    fn line(&mut self, number: u64, bytes: &[u8], text: &Text, beyond_text: bool) {
-        if bytes.iter().all(u8::is_ascii_whitespace) {
+    fn line(&mut self, number: u64, line: &str, beyond_text: bool) {
+        if line.trim_ascii().is_empty() {
             return;
         }
         if beyond_text {
-            return self.skip(number, bytes, text, format!("beyond the first {} MiB", TEXT_BYTES_MAX >> 20));
+            return self.skip(number, line, format!("beyond the first {} MiB", TEXT_BYTES_MAX >> 20));
         }
-        if bytes.len() > LINE_BYTES_MAX {
-            return self.skip(number, bytes, text, format!("longer than {} KiB", LINE_BYTES_MAX >> 10));
+        if line.len() > LINE_BYTES_MAX {
+            return self.skip(number, line, format!("longer than {} KiB", LINE_BYTES_MAX >> 10));
         }
-        let line = text.decoded(bytes);
+        if line.contains(char::REPLACEMENT_CHARACTER) {
+            self.unread[LineKind::None as usize] += 1;
+            return self.skip(number, line, "not UTF-8; save the file as UTF-8".to_string());
+        }
         let read = match &mut self.parser {
-            Some((parser, _)) => parser.read(&line),
+            Some((parser, _)) => parser.read(line),
             // No parser reads any line, so report errors in the format that this line resembles.
-            None if line.contains(['[', '"']) => access_log::Lines::default().read(&line).map(Some),
-            None => csv::Lines::with_layout(',', &csv::LAYOUTS[0]).read(&line).map(Some),
+            None if line.contains(['[', '"']) => access_log::Lines::default().read(line).map(Some),
+            None => csv::Lines::with_layout(',', &csv::LAYOUTS[0]).read(line).map(Some),
         };
         match read {
             Ok(Some(entry)) => {
                 if let Err(reason) = self.take(entry) {
-                    self.skip(number, bytes, text, reason);
+                    self.skip(number, line, reason);
                 }
             }
             Ok(None) => {}
@@ -103,7 +104,7 @@ impl RecordingBuilder {
             }
             Err(refusal) => {
                 self.unread[refusal.kind as usize] += 1;
-                self.skip(number, bytes, text, refusal.reason);
+                self.skip(number, line, refusal.reason);
             }
         }
     }
@@ -154,12 +155,11 @@ impl RecordingBuilder {
         Ok(())
     }
 
-    fn skip(&mut self, line: u64, bytes: &[u8], text: &Text, reason: String) {
+    fn skip(&mut self, line: u64, text: &str, reason: String) {
         self.skipped += 1;
         // Strip the quoted input from the reason.
         let without_found: String = reason.split('"').step_by(2).collect();
-        let beginning = text.decoded(&bytes[..bytes.len().min(4 * EXCERPT_CHARS_MAX)]);
-        let skipped = SkippedLine { line, reason, excerpt: excerpt(&beginning) };
+        let skipped = SkippedLine { line, reason, excerpt: excerpt(text) };
         if self.first_skipped.len() < SKIPPED_SHOWN_MAX {
             self.first_skipped.push(skipped.clone());
         }
@@ -172,28 +172,12 @@ impl RecordingBuilder {
         }
     }
 
-    pub(super) fn finish(mut self, time_scale: f64, encoding: Encoding) -> Result<Recording, RecordingError> {
+    pub(super) fn finish(mut self, time_scale: f64) -> Result<Recording, RecordingError> {
         let (parser, mut notes) = match self.parser.take() {
             Some(parser) if !self.operations.is_empty() => parser,
             _ if self.skipped == 0 => return Err(RecordingError::Empty),
-            _ => {
-                let is_utf_16 = encoding == Encoding::Utf16;
-                return Err(RecordingError::Unreadable {
-                    skipped: self.skipped,
-                    first: self.first_skipped,
-                    is_utf_16,
-                });
-            }
+            _ => return Err(RecordingError::Unreadable { skipped: self.skipped, first: self.first_skipped }),
         };
-        match encoding {
-            Encoding::Utf8 | Encoding::Utf16 => {}
-            Encoding::Windows1252 => {
-                notes.push("the file is not in UTF-8; it is read as Windows-1252".to_string());
-            }
-            Encoding::Broken => notes.push(
-                "the file has bytes that are no text; keys that differ only in them are one".to_string(),
-            ),
-        }
         let aside = self.aside.iter().filter(|(what, _)| !what.is_empty());
         notes.extend(aside.map(|(what, lines)| format!("left out: {what} ({lines} lines)")));
         self.name_keys(&mut notes);
@@ -362,12 +346,11 @@ fn excerpt(line: &str) -> String {
 }
 
 /// Detects a file's format from the first batch of lines in which any line can be parsed.
-fn detect_format(text: &Text) -> Result<Option<(LineParser, Vec<String>)>, RecordingError> {
-    let is_looked_at =
-        |line: &&[u8]| line.len() <= LINE_BYTES_MAX && !line.iter().all(u8::is_ascii_whitespace);
-    let mut lines = text.lines().filter(is_looked_at).map(|line| text.decoded(line)).peekable();
+fn detect_format(text: &str) -> Result<Option<(LineParser, Vec<String>)>, RecordingError> {
+    let is_looked_at = |line: &&str| line.len() <= LINE_BYTES_MAX && !line.trim_ascii().is_empty();
+    let mut lines = text.lines().filter(is_looked_at).peekable();
     while lines.peek().is_some() {
-        let first: Vec<Cow<str>> = lines.by_ref().take(FIRST_LINES).collect();
+        let first: Vec<&str> = lines.by_ref().take(FIRST_LINES).collect();
         let mut notes = Vec::new();
         if let Some(parser) = LineParser::of(&first, &mut notes)? {
             return Ok(Some((parser, notes)));

@@ -2,7 +2,7 @@
 
 use faultline_workload::recorded::{
     EXCERPT_CHARS_MAX, Format, LINE_BYTES_MAX, OPERATIONS_MAX, RecordedOperation, Recording, RecordingError,
-    SKIPPED_SHOWN_MAX, parse, parse_bytes, text_of,
+    SKIPPED_SHOWN_MAX, parse,
 };
 use proptest::prelude::*;
 
@@ -58,7 +58,7 @@ fn a_header_may_order_the_columns_and_add_others() {
 
 #[test]
 fn csv_may_have_quotes_blanks_windows_line_ends_and_a_byte_order_mark() {
-    let text = "\u{feff}time_ms , \"operation\" ,key,bytes\r\n 0 , \"get\" , \"a, b\" , 1 \r\n\r\n\
+    let text = "time_ms , \"operation\" ,key,bytes\r\n 0 , \"get\" , \"a, b\" , 1 \r\n\r\n\
                 1.5,\"set\",\"say \"\"hi\"\"\",\"2\"\r\n2,get, plain key ,3,\r\n";
     let recording = read(text);
     assert_eq!(recording.first_skipped, []);
@@ -598,7 +598,7 @@ fn a_time_scale_that_makes_no_sense_is_refused() {
 
 #[test]
 fn a_file_without_a_single_operation_is_an_error_that_shows_the_first_lines() {
-    for empty in ["", "\n\r\n  \n", "\u{feff}", "time_ms,operation,key,bytes\n"] {
+    for empty in ["", "\n\r\n  \n", "time_ms,operation,key,bytes\n"] {
         assert_eq!(parse(empty, 1.0), Err(RecordingError::Empty), "{empty:?}");
     }
     let error = parse("Dear Sir or Madam,\n\nplease find enclosed\n", 1.0).expect_err("no recording");
@@ -613,44 +613,10 @@ fn a_file_without_a_single_operation_is_an_error_that_shows_the_first_lines() {
 }
 
 #[test]
-fn a_file_in_another_encoding_is_told_so() {
-    assert!(parse_bytes(&[0xff, 0xfe, b'0', 0], 1.0).unwrap_err().to_string().contains("UTF-16"));
-    assert!(parse_bytes(&[0x1f, 0x8b, 8, 0], 1.0).unwrap_err().to_string().contains("gzip"));
-}
-
-#[test]
-fn names_stay_different_in_every_encoding() {
-    let text = "time_ms,operation,key,bytes\n0,write,Müller,100\n10,write,Möller €,100\n20,read,Müller,\n";
-    let utf_16 = |order: fn(u16) -> [u8; 2]| text.encode_utf16().flat_map(order).collect::<Vec<u8>>();
-    let with_mark = |order: fn(u16) -> [u8; 2]| [order(0xfeff).to_vec(), utf_16(order)].concat();
-    let windows_1252 =
-        text.chars().map(|character| if character == '€' { 0x80 } else { character as u8 }).collect();
-    for (bytes, name) in [
-        (text.as_bytes().to_vec(), "UTF-8"),
-        (windows_1252, "Windows-1252"),
-        (with_mark(u16::to_le_bytes), "UTF-16"),
-        (with_mark(u16::to_be_bytes), "UTF-16, big end first"),
-        (utf_16(u16::to_le_bytes), "UTF-16 without a mark"),
-    ] {
-        let recording = parse_bytes(&bytes, 1.0).expect(name);
-        assert_eq!(recording.keys, ["Müller", "Möller €"], "{name}");
-        assert_eq!(recording.taken, 3, "{name}");
-        let is_told = recording.account.notes.iter().any(|note| note.contains("Windows-1252"));
-        assert_eq!(is_told, name == "Windows-1252", "{name}");
-        let text = text_of(&bytes).expect(name);
-        assert_eq!(
-            parse(&text, 1.0).map(|recording| recording.keys),
-            Ok(recording.keys),
-            "what the page reads"
-        );
-    }
-}
-
-#[test]
-fn bytes_that_are_no_text_spoil_at_most_their_line() {
-    let recording = parse_bytes(b"0,get,a\xff,1\n\xff\xfe\x00\n2,get,b,1\n", 1.0).expect("readable");
-    assert_eq!(recording.keys, ["a\u{fffd}", "b"]);
-    assert_eq!(recording.skipped, 1);
+fn a_line_that_was_not_utf_8_is_skipped_and_not_taken_for_another_key() {
+    let recording = read("0,get,M\u{fffd}ller,1\n2,get,b,1\n");
+    assert_eq!(recording.keys, ["b"]);
+    assert_eq!(recording.first_skipped[0].reason, "not UTF-8; save the file as UTF-8");
 }
 
 #[test]
@@ -710,7 +676,7 @@ fn a_log_of_fifty_thousand_lines_with_odd_ones_in_it_is_replayed() {
             ),
         }
     }
-    let recording = parse_bytes(&text, 0.01).expect("readable");
+    let recording = parse(&String::from_utf8_lossy(&text), 0.01).expect("readable");
     assert_eq!((recording.taken, recording.skipped), (50_000 - 150, odd));
     assert_eq!(recording.keys.len(), 777);
     assert_eq!(recording.first_skipped.len(), SKIPPED_SHOWN_MAX);
@@ -738,7 +704,7 @@ proptest! {
             .map(|line| line.iter().copied().filter(|byte| *byte != b'\n').collect())
             .collect();
         let bytes = clean.join(&b'\n');
-        match parse_bytes(&bytes, scale) {
+        match parse(&String::from_utf8_lossy(&bytes), scale) {
             Ok(recording) => {
                 let blank = |line: &&Vec<u8>| line.iter().all(u8::is_ascii_whitespace);
                 let filled = clean.len() as u64 - clean.iter().filter(blank).count() as u64;
