@@ -99,7 +99,8 @@ fn a_plan_is_the_same_as_a_file_and_as_a_link() {
     let link = plan().to_link().expect("it fits");
     assert_eq!(Plan::from_link(&link), Ok(plan()));
     assert_eq!(Plan::from_link(include_str!("../released/4/plan-link.txt")), Ok(plan()));
-    assert_eq!(Plan::parse(&format!("\u{feff}{}", plan().to_text().replace('\n', "\r\n"))), Ok(plan()));
+    let from_windows = format!("\u{feff}{}", plan().to_text().replace('\n', "\r\n"));
+    assert_eq!(Plan::parse(&faultline_file_kind::recognise(from_windows.into_bytes()).text), Ok(plan()));
     let course = bundled("course-of-twelve-weeks");
     let address = format!("https://example.org/faultline/#/plan/{}/edit", course.to_link().expect("it fits"));
     assert_eq!(json_of(&["plan", "show", &address, "--json"]), json!(course));

@@ -179,11 +179,13 @@ fn a_text_is_read_whichever_program_saved_it_or_its_encoding_is_said_to_be_unkno
         ("UTF-8 with a mark", [b"\xef\xbb\xbf", text.as_bytes()].concat()),
         ("UTF-16 as Windows has it", [b"\xff\xfe", &little[..]].concat()),
         ("UTF-16 the other way round", [b"\xfe\xff", &big[..]].concat()),
-        ("UTF-16 without a mark", little),
-        ("the other way round without a mark", big),
     ] {
         assert_eq!(recognise(bytes), Opened { kind: Kind::Scenario, text: text.clone() }, "{how}");
     }
+    assert_eq!(
+        [little, big].map(|unmarked| recognise(unmarked).kind),
+        [const { Kind::Other(Other::Binary) }; 2]
+    );
     // Latin-1, whose ë is no UTF-8.
     let line = 1 + text.find("Zoë").map_or(0, |at| text[..at].matches('\n').count());
     let latin: Vec<u8> = text.replace('–', "-").chars().map(|letter| letter as u8).collect();

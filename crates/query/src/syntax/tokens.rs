@@ -88,7 +88,8 @@ pub fn split(whole: &str) -> Result<Tokens<'_>, QueryError> {
             }
             Kind::End => {
                 if statement[0].is("COPY") && statement.iter().any(|token| token.is("stdin")) {
-                    rest = rest.split_once("\n\\.").map_or("", |(_, after)| after);
+                    let end = rest.match_indices("\\.").find(|(at, _)| rest[..*at].ends_with(LINE_ENDS));
+                    rest = end.map_or("", |(at, mark)| &rest[at + mark.len()..]);
                 }
                 // Without a semicolon, an error at the end belongs to the statement's last line.
                 let line = if text.is_empty() { statement[statement.len() - 1].line } else { line };

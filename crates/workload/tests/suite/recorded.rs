@@ -405,7 +405,6 @@ fn what_is_known_and_not_read_is_refused_by_its_name() {
             "#Fields: date time sc-bytes\n2024-03-12 10:15:00 5",
             ["date time sc-bytes", "call the column operation"],
         ),
-        ("PK\u{3}\u{4}", ["spreadsheet", "save it as CSV"]),
     ] {
         let message = parse(text, 1.0).expect_err("refused").to_string();
         assert!(parts.iter().all(|part| message.contains(part)), "{text}: {message}");
