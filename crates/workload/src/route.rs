@@ -58,6 +58,18 @@ pub struct Topology {
     /// A leader election result. If set, the update changes only that shard's leader, and the other fields
     /// are ignored.
     pub elected: Option<Elected>,
+    /// A change in the caller's pool of connections. If set, the other fields are ignored.
+    pub connection: Option<Connection>,
+}
+
+/// Says that a connection which hung at a former primary is usable again, or has been closed. A pool does not check the
+/// role of the server behind an open connection, and uses the most recently returned one first.
+#[derive(Clone, Copy, Debug)]
+pub struct Connection {
+    pub server: NodeId,
+    /// The first and the last server of its shard.
+    pub servers: (NodeId, NodeId),
+    pub is_open: bool,
 }
 
 /// Announces that the servers of one shard have elected a leader.
@@ -130,6 +142,8 @@ pub struct Route {
     /// The highest election term seen for each shard, keyed by the shard's first server.
     terms: BTreeMap<NodeId, u32>,
     moved: Vec<MovedAddress>,
+    /// Open connections to former primaries, by endpoint.
+    pooled: Vec<(u16, Connection)>,
 }
 
 impl Route {
@@ -147,6 +161,7 @@ impl Route {
             stamp_us: 0,
             terms: BTreeMap::new(),
             moved: Vec::new(),
+            pooled: Vec::new(),
             way,
         }
     }
@@ -259,13 +274,17 @@ impl Route {
         self.down.mark_up(node);
     }
 
-    /// Applies a topology update or an election result, unless it is outdated.
+    /// Applies a topology update or an election result, unless it is outdated, or a change in the pool.
     pub fn learn(&mut self, topology: Rc<Topology>) {
         if let Some(Elected { term, leader, servers }) = topology.elected {
             if self.terms.get(&servers.0).is_none_or(|known| *known < term) {
                 self.terms.insert(servers.0, term);
                 self.arrange(leader, servers);
             }
+        } else if let Some(connection) = topology.connection {
+            self.pooled.retain(|(_, known)| known.servers != connection.servers);
+            let endpoint = self.way.endpoints.iter().position(|node| *node == connection.server);
+            self.pooled.extend(endpoint.filter(|_| connection.is_open).map(|at| (at as u16, connection)));
         } else if topology.number > self.topology.number {
             self.topology = topology;
         }
@@ -312,6 +331,7 @@ impl Route {
 
     /// Avoids an endpoint after a timeout, a reset or a refused connection.
     pub fn avoid(&mut self, endpoint: u16, now: SimTime) {
+        self.pooled.retain(|(own, _)| *own != endpoint);
         if self.way.sends_heartbeats {
             self.down.mark_down(self.owner(endpoint), now);
         } else {
@@ -344,6 +364,13 @@ impl Route {
     /// Picks the endpoint for the next request.
     pub fn pick(&mut self, key: KeyId, is_write: bool, now: SimTime) -> u16 {
         let endpoint = self.draw(key, is_write, now);
+        let is_of_shard = |(_, Connection { servers, .. }): &&(u16, Connection)| {
+            (is_write || self.topology.readers.is_none())
+                && (servers.0..=servers.1).contains(&self.owner(endpoint))
+        };
+        if let Some((pooled, _)) = self.pooled.iter().find(is_of_shard) {
+            return *pooled;
+        }
         let avoided_until = self.avoid_until[usize::from(endpoint)];
         if self.way.tries_one_first && avoided_until > SimTime::ZERO && avoided_until <= now {
             self.avoid(endpoint, now);

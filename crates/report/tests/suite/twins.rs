@@ -3,6 +3,7 @@
 //! `tests/twins/simulated.json` has the simulated side and the figures that are compared, each with its band. The real side is
 //! `tests/twins/recordings/`, or the folder in `FAULTLINE_RECORDINGS`. One function computes each figure for both sides.
 
+use faultline_check::history::Operation;
 use faultline_test_runs::{run, scenario};
 use faultline_workload::operation::{Cause, ServedBy};
 use serde::Deserialize;
@@ -113,6 +114,7 @@ fn one_run(twin: &Twin, seed: u64, delay_ms: f64) -> Side {
         fault.at_ms += delay_ms;
     }
     let fault_ms = file.faults.last().map_or(0.0, |fault| fault.at_ms);
+    let lifted_ms = fault_ms + file.faults.last().and_then(|fault| fault.for_ms).unwrap_or(0.0);
     if twin.parts.get("members").is_some() {
         return Side { requests: Vec::new(), facts: super::watched_ring::facts(file) };
     }
@@ -140,7 +142,14 @@ fn one_run(twin: &Twin, seed: u64, delay_ms: f64) -> Side {
     let [commits, deadlocks, conflicts] =
         [counts.committed, counts.deadlocks, counts.serialization_failures].map(|count| count as f64);
     let percent = |part: f64| 100.0 * part / (commits + deadlocks + conflicts);
+    let is_of_old_primary = |operation: &Operation| {
+        operation.outcome.is_ok()
+            && run.blueprint().directory.names[operation.endpoint.index()] == "db-mysql-1-1"
+    };
+    let acknowledged = run.history().filter(is_of_old_primary).filter_map(|operation| operation.completed);
+    let old_primary_ms = acknowledged.map(|at| at.as_ms_f64() - lifted_ms).fold(0.0, f64::max);
     let facts = json!({
+        "old_primary_acknowledges_ms": old_primary_ms,
         "acknowledged_lost": run.lost_acknowledged_writes(), "origin_requests": at_origin, "commits_per_s": commits * 1e3 / twin.duration_ms,
         "deadlocks_percent": percent(deadlocks), "serialization_failures_percent": percent(conflicts),
         "no_writes_ms": resume_ms - stop_ms, "writes_stop_ms": stop_ms - fault_ms, "writes_resume_ms": resume_ms - fault_ms,
@@ -198,6 +207,9 @@ impl Figure {
             "median_ms" => (format!("median time of {of}"), " ms", 0),
             "outage_ms" => ("median time until a write succeeds".to_string(), " ms", 0),
             "no_writes_ms" => ("time without writes".to_string(), " ms", 0),
+            "old_primary_acknowledges_ms" => {
+                ("time in which the old primary acknowledges writes".to_string(), " ms", 0)
+            }
             "writes_stop_ms" => ("time until writes stop".to_string(), " ms", 0),
             "writes_resume_ms" => ("time until writes resume".to_string(), " ms", 0),
             "first_knows_dead_ms" => ("first node knows that it is dead".to_string(), " ms", 0),

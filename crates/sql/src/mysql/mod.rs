@@ -34,7 +34,8 @@
 //! backup (snapshot and binlog).
 //!
 //! A server that restarts is read-only until the configuration service tells it its role. With fencing by lease, a primary
-//! takes queries only while it has a lease. Callers without a proxy open their own connections, and a server takes only a
+//! takes queries only while it has a lease. PostgreSQL does not check the lease itself: an agent such as Patroni stops it. After
+//! a freeze the agent is late, and for 0.65 s the old primary acknowledges writes that are then lost. Callers without a proxy open their own connections, and a server takes only a
 //! limited number of them. Without a configuration service, a server that restarts keeps the role that a person last gave
 //! it, and a person has to promote a replica.
 //!
@@ -60,6 +61,7 @@ mod connections;
 pub mod consensus;
 mod errant;
 mod holding;
+mod lease;
 mod locks;
 mod point_in_time;
 mod query;
@@ -173,8 +175,7 @@ pub struct MySql {
     transactions: Option<Box<Transactions>>,
     lock_waiters: PendingTable<PendingQuery>,
     subscribers: Vec<Subscriber>,
-    lease_until: SimTime,
-    lease_expiry_reported: bool,
+    lease: lease::Lease,
     /// The previous epoch, if this server was primary in it and stayed primary when the epoch was raised.
     epoch_before: Option<u32>,
     schema_change: Option<SchemaChange>,
@@ -240,8 +241,7 @@ impl MySql {
             transactions: None,
             lock_waiters: PendingTable::new(storage.lock_wait_timeout, SUSPENDED_MAX),
             subscribers: Vec::new(),
-            lease_until: SimTime::ZERO,
-            lease_expiry_reported: false,
+            lease: lease::Lease::default(),
             epoch_before: None,
             schema_change: None,
             long_transactions: 0,
@@ -431,7 +431,7 @@ impl MySql {
     /// leases.
     pub fn lease_until(&self) -> Option<SimTime> {
         (self.is_primary() && matches!(self.settings.failover.fencing, Fencing::Lease(_)))
-            .then_some(self.lease_until)
+            .then_some(self.lease.until)
     }
 
     /// Returns the number of the last schema change applied here, or zero if there was none.
@@ -462,7 +462,7 @@ impl MySql {
                 self.role = ReplicationRole::Primary;
                 self.report_leading(false, ctx);
                 if let Fencing::Lease(length) = self.settings.failover.fencing {
-                    self.lease_until = ctx.clock() + length;
+                    self.on_lease_granted(self.epoch, ctx.clock(), length);
                 }
             } else {
                 self.role = ReplicationRole::Replica { source: Some(primary) };

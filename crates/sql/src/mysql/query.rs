@@ -151,7 +151,7 @@ impl MySql {
     ) {
         if query.is_direct() {
             self.answer_directly(query.proxy, response, ctx);
-            return;
+            return self.keep_connection(query.proxy, ctx);
         }
         let executed = self.executed.version();
         ctx.send(query.proxy, SqlMessage::ExecuteReply { ticket: query.ticket, response, executed });

@@ -1,20 +1,16 @@
-//! A server's role changes: promotion to primary of an epoch, pausing, stepping down to replica, and lease
-//! renewal.
+//! A server's role changes: promotion to primary of an epoch, pausing, and stepping down to replica.
 
 use super::commit::Pipeline;
 use super::errant::Divergence;
 use super::{BINLOG, MySql, ReplicationRole};
 use crate::binlog::{EpochStart, Position, start_epoch};
-use crate::event::{SqlEvent, SqlHost, SqlTimer, SqlToken};
+use crate::event::{SqlEvent, SqlHost, SqlToken};
 use crate::message::{Pong, SqlMessage};
 use crate::record::{MySqlRecord, SqlRecord};
 use crate::settings::Fencing;
 use crate::shard_map::{KeyRange, ShardEntry};
 use faultline_engine::custody::{Release, Report};
-use faultline_engine::{Context, NodeId, SimDuration, SimTime};
-
-/// A primary without a lease asks for one at least this often.
-const LEASE_RETRY_EVERY: SimDuration = SimDuration::from_ms(1_000);
+use faultline_engine::{Context, NodeId};
 
 impl MySql {
     pub fn pong(&self, round: u32) -> Option<Pong> {
@@ -50,6 +46,9 @@ impl MySql {
         is_planned: bool,
         ctx: &mut Context<P>,
     ) {
+        if self.outlives_lease(ctx.clock()) {
+            return;
+        }
         // In a planned switchover, replicas keep acknowledging so that the primary can finish its commits.
         if self.is_primary() || !is_planned {
             self.held_until = self.held_until.max(epoch);
@@ -163,10 +162,7 @@ impl MySql {
         self.epoch_before = None;
         self.pipeline = Pipeline::starting_at(base);
         self.subscribers.clear();
-        self.lease_expiry_reported = false;
-        if let Fencing::Lease(_) = self.settings.failover.fencing {
-            self.lease_until = ctx.clock();
-        }
+        self.give_up_lease(ctx);
         self.begin_epoch(epoch, base, ctx);
         if let Fencing::Lease(_) = self.settings.failover.fencing {
             self.ask_for_lease(ctx);
@@ -187,7 +183,7 @@ impl MySql {
     }
 
     pub fn on_shard<P: SqlHost>(&mut self, version: u32, entry: &ShardEntry, ctx: &mut Context<P>) {
-        if version < self.map_version || self.is_recovering() {
+        if version < self.map_version || self.is_recovering() || self.outlives_lease(ctx.clock()) {
             return;
         }
         self.map_version = version;
@@ -249,48 +245,5 @@ impl MySql {
         self.role = ReplicationRole::Replica { source: None };
         ctx.report(Report::Resigns { shard: self.shard as u16 });
         ctx.output(SqlEvent::SteppedDown { shard: self.shard as u8, node: ctx.id() });
-    }
-
-    // Fencing.
-
-    pub(super) fn ask_for_lease<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        let asked = ctx.clock();
-        for config in &self.settings.config {
-            ctx.send(*config, SqlMessage::LeaseRequest { epoch: self.epoch, asked });
-        }
-    }
-
-    pub(super) fn renew_lease<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        let Fencing::Lease(length) = self.settings.failover.fencing else {
-            return;
-        };
-        let mut wait = SimDuration(length.0 / 3);
-        if self.is_primary() && !self.is_recovering() {
-            let now = ctx.clock();
-            if self.holds_lease(now) {
-                // Wake up in time to report the expiry promptly.
-                wait = wait.min(self.lease_until.since(now));
-            } else {
-                wait = wait.min(LEASE_RETRY_EVERY);
-                if !std::mem::replace(&mut self.lease_expiry_reported, true) {
-                    ctx.output(SqlEvent::LeaseRanOut { shard: self.shard as u8, node: ctx.id() });
-                }
-            }
-            self.ask_for_lease(ctx);
-        }
-        ctx.set_clock_timer(wait, SqlTimer::Lease);
-    }
-
-    pub fn on_lease_granted(&mut self, epoch: u32, asked: SimTime, length: SimDuration) {
-        if self.is_primary() && epoch == self.epoch {
-            self.lease_until = self.lease_until.max(asked + length);
-            self.lease_expiry_reported = false;
-        }
-    }
-
-    /// Returns whether the primary's lease is valid at `now` on its own clock. Always true without lease
-    /// fencing.
-    pub fn holds_lease(&self, now: SimTime) -> bool {
-        !matches!(self.settings.failover.fencing, Fencing::Lease(_)) || now < self.lease_until
     }
 }
