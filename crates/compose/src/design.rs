@@ -187,6 +187,8 @@ fn section(part: &Part, key: &str, notes: &mut Notes) -> Value {
             section["replication"] = "raft".into();
             notes.guessed.push(text!("import.raft", service = part.name));
         }
+        // The system's own defaults have its failover.
+        Kind::Database if section["config_nodes"].as_u64() > Some(0) => {}
         Kind::Database if part.has_failover && number > 0 => {
             section["config_nodes"] = 1.into();
             notes.guessed.push(text!("import.failover", service = part.name));

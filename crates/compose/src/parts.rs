@@ -7,7 +7,7 @@ use crate::references::Reference;
 use crate::roles::{
     Evidence, is_background, is_named_replica, is_named_worker, is_sentinel, role, unknown_proxy,
 };
-use crate::systems::{Behaviour, behaviour, has_failover, has_raft};
+use crate::systems::{Behaviour, behaviour, has_raft};
 use crate::{Notes, capture, profiles, store_proxies};
 use faultline_board::Kind;
 use faultline_texts::{separator, text};
@@ -158,7 +158,7 @@ fn group(containers: &[Container], roles: &[Role], notes: &mut Notes) -> (Vec<Pa
                     behaviour: behaviour(container, role, kind),
                     is_background: is_background(containers, roles, place),
                     has_raft: has_raft(container, role),
-                    has_failover: has_failover(container, role),
+                    has_failover: role == Role::ClusterDatabase,
                     ..Part::new(container.name.clone(), kind)
                 });
                 parts.len() - 1

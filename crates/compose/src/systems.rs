@@ -25,6 +25,7 @@ pub enum Behaviour {
 }
 
 const POSTGRESQL: Behaviour = Behaviour::Of("PostgreSQL");
+const PATRONI: Behaviour = Behaviour::Of("Patroni");
 
 /// The keywords of products, each with the kind of part that the behaviour is for. The first matching row wins.
 const PRODUCTS: [(Kind, &str, Behaviour); 19] = [
@@ -56,8 +57,8 @@ const PRODUCTS: [(Kind, &str, Behaviour); 19] = [
     (Kind::ThirdParty, "stripe-mock", Behaviour::Of("Stripe")),
 ];
 
-/// Databases whose nodes replace a dead primary by themselves, besides those of [`Role::ClusterDatabase`].
-const WITH_FAILOVER: &str = "galera xtradb";
+/// Databases that send a commit to every node of their majority before they acknowledge it. Raft is the nearest model.
+const GALERA: &str = "galera xtradb";
 /// Databases that elect a primary and confirm a write once a majority has it, besides those of
 /// [`Role::RaftDatabase`].
 const WITH_MAJORITY: &str = "mongo mongod mongodb dynamodb";
@@ -86,6 +87,11 @@ pub fn behaviour(container: &Container, role: Role, kind: Kind) -> Behaviour {
     let has_variable =
         |prefix: &str| container.environment.entries().iter().any(|(name, _)| name.starts_with(prefix));
     match row {
+        _ if role == Role::ClusterDatabase
+            && (has_word(&name, "patroni spilo") || has_variable("PATRONI_")) =>
+        {
+            PATRONI
+        }
         _ if role == Role::ClusterDatabase => POSTGRESQL,
         Some((.., behaviour)) => *behaviour,
         None if role == Role::Part(Kind::Database) && has_variable("POSTGRES_") => POSTGRESQL,
@@ -94,14 +100,10 @@ pub fn behaviour(container: &Container, role: Role, kind: Kind) -> Behaviour {
     }
 }
 
-/// Returns whether several nodes of this database fail over without an operator.
-pub fn has_failover(container: &Container, role: Role) -> bool {
-    role == Role::ClusterDatabase || has_word(&container.image, WITH_FAILOVER)
-}
-
 /// Returns whether Raft is the nearest model of how several nodes of this database replicate.
 pub fn has_raft(container: &Container, role: Role) -> bool {
-    role == Role::RaftDatabase || has_word(&container.image, WITH_MAJORITY)
+    role == Role::RaftDatabase
+        || [WITH_MAJORITY, GALERA].iter().any(|words| has_word(&container.image, words))
 }
 
 /// Returns the system that a name without a version refers to.
@@ -120,6 +122,9 @@ fn system(name: &str) -> System {
 
 /// Writes a product's behaviour into its part's section.
 pub fn apply(behaviour: Behaviour, section: &mut Value) {
+    if behaviour == PATRONI {
+        apply(POSTGRESQL, section);
+    }
     match behaviour {
         Behaviour::Of(name) => system(name).set(section),
         Behaviour::Nearest(setting, value) => section[setting] = value.into(),

@@ -25,7 +25,7 @@ fn an_image_gets_the_defaults_of_its_system() {
         ("image: 'postgres:16-alpine'", "PostgreSQL"),
         ("image: timescale/timescaledb", "PostgreSQL"),
         ("image: percona/percona-distribution-postgresql", "PostgreSQL"),
-        ("image: zalando/spilo-16", "PostgreSQL"),
+        ("image: zalando/spilo-16", "Patroni"),
         ("build: ./postgres", "PostgreSQL"),
         ("image: vendor/all, command: postgres -c fsync=on", "PostgreSQL"),
         ("image: mysql", "MySQL"),
@@ -74,8 +74,6 @@ fn replicas_have_a_failover_or_a_note() {
     for (node, has_failover) in [
         ("image: bitnami/postgresql-repmgr", true),
         ("image: vendor/rows, environment: [REPMGR_NODE_NAME=a]", true),
-        ("image: patroni", true),
-        ("image: bitnami/mariadb-galera", true),
         ("image: postgres", false),
     ] {
         let compose =
@@ -94,6 +92,26 @@ fn replicas_have_a_failover_or_a_note() {
     assert!(
         shop_with("image: bitnami/redis-sentinel").1.contains("failover of Redis Sentinel is not imported")
     );
+}
+
+#[test]
+fn patroni_has_its_lease_and_galera_acknowledges_no_write_that_one_node_alone_has() {
+    let database = |node: &str| {
+        let nodes = format!("db1: {{{node}}}, db2: {{{node}}}, db3: {{{node}}}");
+        let imported = import(&format!("services: {{web: {{build: ., links: [db1, db2, db3]}}, {nodes}}}"));
+        design(&imported.unwrap())["parts"]["db1"]["database"].clone()
+    };
+    for node in
+        ["image: patroni", "image: zalando/spilo-16", "image: vendor/rows, environment: [PATRONI_NAME=a]"]
+    {
+        let patroni = database(node);
+        assert_eq!(patroni["failover"]["fencing"]["lease_ms"].as_f64(), Some(30_000.0), "{node}");
+        assert_eq!(patroni["health_check"]["threshold"], 20, "{node}");
+        assert_eq!((&patroni["engine"], &patroni["replicas"]), (&"postgresql".into(), &2.into()), "{node}");
+    }
+    for node in ["image: bitnami/mariadb-galera", "image: percona/percona-xtradb-cluster"] {
+        assert_eq!(database(node)["replication"], "raft", "{node}");
+    }
 }
 
 #[test]
