@@ -148,6 +148,24 @@ fn each_revision_with_a_handshake_works_also_after_a_probe() {
 }
 
 #[test]
+fn a_batch_gets_one_array_of_responses() {
+    let mut assistant = Assistant::without_handshake(&[]);
+    assistant.shake_hands("2025-03-26");
+    let ping = |id: Value| json!({"jsonrpc": "2.0", "id": id, "method": "ping"});
+    let notification = json!({"jsonrpc": "2.0", "method": "notifications/roots/list_changed"});
+    for batch in [json!([notification]), json!([ping(json!(70)), notification, 5, ping(json!("b"))])] {
+        writeln!(assistant.server.stdin.as_ref().expect("it is piped"), "{batch}").expect("it listens");
+    }
+    let mut answers: Vec<Value> =
+        serde_json::from_str(&assistant.lines.recv_timeout(PATIENCE).expect("it answers")).expect("a list");
+    answers.sort_by_key(|answer| answer["id"].to_string());
+    let ids =
+        Vec::from_iter(answers.iter().map(|answer| (answer["id"].clone(), answer["result"].is_object())));
+    assert_eq!(ids, [(json!("b"), true), (json!(70), true), (Value::Null, false)]);
+    assert!(assistant.ask("ping", json!({}))["result"].is_object(), "single messages go on");
+}
+
+#[test]
 fn the_example_of_the_guide_is_run_broken_and_explained() {
     let mut assistant = Assistant::new(&["--time-limit", "100"]);
     let guide = assistant.text("describe_format", json!({})).expect("a guide");

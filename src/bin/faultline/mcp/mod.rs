@@ -3,6 +3,7 @@
 //! The [`server`] speaks the protocol and remembers scenarios under short ids. It simulates nothing: each [`call`] of one of
 //! the [`tools`] is a process of its own, which ends when its time is up or the assistant cancels it.
 
+mod batches;
 mod call;
 mod designs;
 mod format;

@@ -46,11 +46,15 @@ pub fn serve(options: McpOptions) -> io::Result<()> {
     let server = Server { options, program, turns: Semaphore::new(CALLS_MAX), ids: Mutex::default() };
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     let served = runtime.block_on(async {
-        match server.serve(rmcp::transport::stdio()).await {
+        let (stdio, output) = super::batches::stdio();
+        let served = match server.serve(stdio).await {
             Ok(running) => running.waiting().await.map(drop).map_err(io::Error::other),
             Err(ServerInitializeError::ConnectionClosed(_)) => Ok(()),
             Err(error) => Err(io::Error::other(error)),
-        }
+        };
+        // An assistant that has gone reads no more output.
+        drop(output.await);
+        served
     });
     // A thread may still wait for standard input.
     runtime.shutdown_background();
