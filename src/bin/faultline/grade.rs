@@ -92,7 +92,7 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, CommandError> {
             return Err(output::refused(path, &why));
         }
     }
-    let mut sources = lessons(&options.lesson)?;
+    let mut sources = lessons(&options.lesson, &options.files)?;
     for path in &options.plan {
         let plan = super::plan::read(path)?;
         let file =
@@ -153,22 +153,43 @@ pub fn grade(options: &GradeOptions) -> Result<ExitCode, CommandError> {
 }
 
 /// Reads the lessons that the teacher named, as files or folders.
-fn lessons(named: &[PathBuf]) -> Result<Vec<Source>, CommandError> {
+fn lessons(named: &[PathBuf], graded: &[PathBuf]) -> Result<Vec<Source>, CommandError> {
     let mut files = Vec::new();
     for path in named {
         if path.is_dir() {
             let is_lesson =
                 |file: &PathBuf| read(file).is_ok_and(|opened| opened.text.trim_start().starts_with("+++"));
-            files.extend(files_in(path, 0)?.into_iter().filter(is_lesson));
+            for file in files_in(path, 0)?.into_iter().filter(is_lesson) {
+                check_not_among(&file, graded)?;
+                files.push(file);
+            }
         } else {
             files.push(path.clone());
         }
     }
-    files.iter().map(|path| source(path)).collect()
+    files.iter().map(|path| source(path, graded)).collect()
+}
+
+/// Refuses a file that the teacher did not name and that lies in a folder of submissions, where a student may have
+/// put it.
+fn check_not_among(file: &Path, graded: &[PathBuf]) -> Result<(), CommandError> {
+    let is_inside = |folder: &PathBuf| {
+        file.canonicalize()
+            .ok()
+            .zip(folder.canonicalize().ok())
+            .is_some_and(|(file, folder)| file.starts_with(folder))
+    };
+    if graded.iter().any(is_inside) {
+        return Err(unreadable(
+            file,
+            "it is among the submissions, so a student may have added it; keep your lessons and their scenarios in another folder",
+        ));
+    }
+    Ok(())
 }
 
 /// Reads a lesson with its scenarios, which are beside it or in `../scenarios`, as on a site.
-fn source(path: &Path) -> Result<Source, CommandError> {
+fn source(path: &Path, graded: &[PathBuf]) -> Result<Source, CommandError> {
     let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
     let lesson = if is_lab(&text) {
         super::lab::read(path, &[]).map(|_| None)?
@@ -179,7 +200,8 @@ fn source(path: &Path) -> Result<Source, CommandError> {
         let name = &live.figure.scenario;
         let places = ["", "../scenarios/"].map(|folder| path.with_file_name(format!("{folder}{name}.json")));
         let place = places.iter().find(|place| place.exists())?;
-        Some((name.clone(), input::text(place, "scenario").map_err(|error| error.to_string())))
+        let text = || input::text(place, "scenario").map_err(|error| error.to_string());
+        Some(check_not_among(place, graded).map(|()| (name.clone(), text())))
     });
     let name = path.file_stem().unwrap_or_default().to_string_lossy().to_string();
     Ok(Source {
@@ -187,7 +209,7 @@ fn source(path: &Path) -> Result<Source, CommandError> {
         name,
         text,
         is_given: true,
-        scenarios: scenarios.collect(),
+        scenarios: scenarios.collect::<Result<_, _>>()?,
     })
 }
 

@@ -17,6 +17,7 @@ use faultline_scenario::error::UnknownName;
 use faultline_scenario::{self as scenario, Scenario};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 
 /// A lesson's file, with the scenarios that were found for it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -96,6 +97,11 @@ impl Catalog {
         };
         let best = versions.map(|source| LabFile::parse(&source.text)).min_by_key(lacking);
         best.or_else(|| Some(LabFile::parse(LABS.iter().find(|bundled| bundled.name == name)?.text)))
+    }
+
+    /// Returns the names of the teacher's plans.
+    pub(super) fn plan_names(&self) -> BTreeSet<&str> {
+        self.plans.iter().map(|(_, plan)| plan.name.as_str()).collect()
     }
 
     /// Returns the teacher's version of a student's plan, with its file path: the version with the same

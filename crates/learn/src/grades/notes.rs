@@ -37,6 +37,11 @@ pub enum Note {
     PlanVersion {
         uncounted: usize,
     },
+    /// It is for a plan that is not among those that the teacher gave.
+    UnknownPlan {
+        plan: String,
+        expected: Vec<String>,
+    },
     /// It was graded by the plan that it contains.
     OwnPlan {
         plan: String,
@@ -123,6 +128,9 @@ impl Note {
             Note::AlsoAnsweredAs { student } => text!("teach.note.other-name", student),
             Note::PlanVersion { uncounted: 0 } => text!("teach.note.plan-version").to_string(),
             Note::PlanVersion { uncounted } => text!("teach.note.plan-version-uncounted", uncounted),
+            Note::UnknownPlan { plan, expected } => {
+                text!("teach.note.unknown-plan", plan, expected = expected.join(faultline_texts::separator()))
+            }
             Note::OwnPlan { plan } => text!("teach.note.own-plan", plan),
             Note::OfLesson { lesson, note } | Note::LessonRefused { lesson, note } => {
                 text!("teach.note.of-lesson", lesson, note = note.translated()?)

@@ -18,8 +18,8 @@ const QUOTED_CHARS_MAX: usize = 300;
 /// A student may have answered exercises under other names. The notes for the teacher list at most this many.
 const NAMES_MAX: usize = 5;
 
-/// Grades a plan submission against the teacher's copy of the plan, or else against the copy inside the
-/// submission.
+/// Grades a plan submission against the teacher's copy of the plan. Only if the teacher gave no plan at all, the copy
+/// inside the submission counts.
 pub(super) fn grade(file: &str, submission: &Submission, catalog: &Catalog) -> Sheet {
     let given = catalog.plan(&submission.plan);
     let plan = given.map_or(&submission.plan, |(_, plan)| plan);
@@ -44,7 +44,11 @@ pub(super) fn grade(file: &str, submission: &Submission, catalog: &Catalog) -> S
     let own_plan = Note::OwnPlan { plan: plan.name.clone() };
     sheet.graded_by = given.map_or_else(|| own_plan.to_string(), |(file, _)| file.to_string());
     sheet.remarks.graded_by = given.is_none().then_some(own_plan);
-    if fingerprints.seed != seed_of_name {
+    let expected = Vec::from_iter(catalog.plan_names().into_iter().map(String::from));
+    if given.is_none() && !expected.is_empty() {
+        (sheet.graded_by, sheet.remarks.graded_by) = (String::new(), None);
+        sheet.set_problem(Some(Note::UnknownPlan { plan: plan.name.clone(), expected }));
+    } else if fingerprints.seed != seed_of_name {
         sheet.set_problem(Some(Note::ForgedSeed));
     }
     for name in plan.lessons() {

@@ -55,6 +55,9 @@ pub(super) enum InboxFile {
 
 /// Reads files and folders into the teacher's set, and returns the number of files. The error is a message
 /// for the user.
+///
+/// Lessons, labs, plans and scenarios decide grades. They are left out if they come together with submissions, because
+/// a student may have uploaded them.
 pub async fn add(given: &[File]) -> Result<usize, String> {
     let files = files_in(given).await?;
     let (held, mut bytes) = INBOX
@@ -69,7 +72,19 @@ pub async fn add(given: &[File]) -> Result<usize, String> {
         read_files.push((path, given));
     }
     let count = read_files.len();
-    INBOX.with_borrow_mut(|inbox| read_files.into_iter().for_each(|(path, given)| inbox.put(path, given)));
+    let has_submission = read_files.iter().any(|(_, given)| matches!(given, InboxFile::HandIn(_)));
+    INBOX.with_borrow_mut(|inbox| {
+        for (path, given) in read_files {
+            match given {
+                InboxFile::HandIn(_) | InboxFile::Other(_) => inbox.put(path, given),
+                _ if !has_submission => inbox.put(path, given),
+                _ if inbox.files.values().any(|own| *own == given) => {}
+                _ => {
+                    inbox.put(path.clone(), InboxFile::Other(text!("teach.beside-submissions", file = path)))
+                }
+            }
+        }
+    });
     if count == 0 { Err(text!("teach.empty-folder").to_string()) } else { Ok(count) }
 }
 
@@ -131,7 +146,7 @@ impl InboxFile {
 
 impl Inbox {
     /// Adds a file. A lesson replaces the file at its path, so that an author can edit and drop it again; a
-    /// submission is never replaced.
+    /// submission is never replaced, and nothing from a student replaces a file of the teacher.
     fn put(&mut self, path: String, given: InboxFile) {
         // A file opened alone and then again with its folder counts once.
         if let Some((_, name)) = path.rsplit_once('/')
@@ -140,11 +155,10 @@ impl Inbox {
             self.remove(name);
         }
         let (mut free, mut number) = (path.clone(), 1);
-        while self
-            .files
-            .get(&free)
-            .is_some_and(|other| matches!(other, InboxFile::HandIn(_)) && *other != given)
-        {
+        let is_own = |file: &InboxFile| !matches!(file, InboxFile::HandIn(_) | InboxFile::Other(_));
+        let stays =
+            |other: &InboxFile| matches!(other, InboxFile::HandIn(_)) || is_own(other) && !is_own(&given);
+        while self.files.get(&free).is_some_and(|other| stays(other) && *other != given) {
             number += 1;
             free = format!("{path} ({number})");
         }
