@@ -76,6 +76,11 @@ pub(crate) enum Tactic {
     SilenceSender {
         trigger: Trigger,
     },
+    /// Gives the sender of a matching message a long log, isolates it with more writes that it cannot commit, and lets
+    /// the others commit different ones. It then has to catch up, in several batches if its program limits their size.
+    DivergentLog {
+        trigger: Trigger,
+    },
     /// Stops a broadcast halfway, so that a write may reach only a minority. With `hide_peer`, the sender crashes, the one
     /// receiver is disabled, and the sender gets another write of that key. Otherwise the sender gets a read, and is
     /// isolated at the moment of its reply, with all that it was about to send.
@@ -175,6 +180,7 @@ pub(crate) fn draw(lab: &Lab, job: &Job, rng: &mut Stream) -> Vec<Tactic> {
         31..37 => draw.silenced_leaders(),
         37..41 => draw.crash_loop(),
         41..49 => draw.partial_write(),
+        49..51 => draw.divergent_log(),
         _ => None,
     };
     if let Some(pair) = pair {
@@ -332,6 +338,12 @@ impl Draw<'_> {
         self.allowed(FaultKind::Partition)?;
         let trigger = Trigger { kind: self.busiest_kind(), from: None, to: None, chance: 0.5 };
         (self.lab.workload == Workload::LinKv).then(|| vec![Tactic::SilenceSender { trigger }])
+    }
+
+    fn divergent_log(&mut self) -> Option<Vec<Tactic>> {
+        self.allowed(FaultKind::Partition)?;
+        let trigger = Trigger { kind: self.busiest_kind(), from: None, to: None, chance: 0.3 };
+        (self.lab.workload == Workload::LinKv).then(|| vec![Tactic::DivergentLog { trigger }])
     }
 
     fn partial_write(&mut self) -> Option<Vec<Tactic>> {

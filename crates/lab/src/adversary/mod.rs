@@ -2,6 +2,7 @@
 //! [tactics](crate::tactics). This module acts at planned times, `reactions` on the nodes' events, and `message_faults` on
 //! arriving messages.
 
+mod divergence;
 mod message_faults;
 mod reactions;
 
@@ -125,6 +126,7 @@ impl<'l> Adversary<'l> {
                         | Tactic::StaleNode { .. }
                         | Tactic::RollBack { .. }
                         | Tactic::SilenceSender { .. }
+                        | Tactic::DivergentLog { .. }
                 )
             });
         let is_busy = rng.chance(BUSY);

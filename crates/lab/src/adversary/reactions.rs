@@ -10,7 +10,7 @@ use faultline_lab_runtime::Role;
 use std::collections::BTreeSet;
 
 /// Time that most programs need to replace a leader.
-const FAILOVER_NS: u64 = 1_000 * MS;
+pub(super) const FAILOVER_NS: u64 = 1_000 * MS;
 /// Time that a message and its reply need at most, including a disk sync.
 const EXCHANGE_NS: u64 = 15 * MS;
 
@@ -87,6 +87,13 @@ impl Adversary<'_> {
                         && trigger.fires((node, to), kind, &mut self.rng) =>
                 {
                     self.silence_sender(at_ns, node, queue);
+                }
+                (Tactic::DivergentLog { trigger }, Some((to, kind)))
+                    if to != clients
+                        && now_ns >= self.cooldown_until_ns
+                        && trigger.fires((node, to), kind, &mut self.rng) =>
+                {
+                    self.diverge(at_ns, node, queue);
                 }
                 (&Tactic::PartialWrite { ref trigger, hide_peer }, Some((to, kind)))
                     if to != node
