@@ -181,17 +181,24 @@ fn fencing_decides_whether_two_primaries_take_writes() {
     }
 }
 
-/// The incident's mechanism, at the scale of the scenario: writes on both sides if a replica across
-/// the country is promoted, none if that is forbidden or the old primary is fenced.
+/// The incident's mechanism, at the scale of the scenario: the east keeps writes that the west lacks if a replica
+/// across the country is promoted, whether or not the old primary is fenced.
 #[test]
-fn the_github_partition_leaves_writes_on_both_sides_only_as_it_was() {
+fn the_github_partition_leaves_writes_on_both_sides_unless_promotion_is_forbidden() {
     for seed in seeds() {
         let clusters = run(preset("github-2018"), seed);
         let [as_it_was, same_region, fenced] = &clusters[..] else { panic!("three clusters") };
-        assert!(as_it_was.split_brain_writes > 50, "{} in the east", as_it_was.split_brain_writes);
-        assert!(as_it_was.errant_transactions >= as_it_was.split_brain_writes);
+        for cluster in [as_it_was, fenced] {
+            // 48 writes a second, and replication is 2 s behind.
+            assert!(
+                (50..200).contains(&cluster.lost_acknowledged_writes),
+                "{}",
+                cluster.lost_acknowledged_writes
+            );
+            assert!(cluster.errant_transactions >= cluster.lost_acknowledged_writes);
+            assert_eq!(cluster.split_brain_writes, 0);
+        }
         assert_eq!((same_region.split_brain_writes, same_region.lost_acknowledged_writes), (0, 0));
-        assert_eq!(fenced.split_brain_writes, 0);
         assert!(
             success(same_region) < success(as_it_was),
             "it pays with writes that wait for the partition to end"
