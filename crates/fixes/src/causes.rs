@@ -286,8 +286,8 @@ pub fn strikes_whole_part(run: &ClusterRun, cause: &Cause) -> bool {
     })
 }
 
-/// Returns the fixes that let a design tolerate the loss of one node. Scaling out is not among them: it only
-/// reduces each node's share of the failures.
+/// Returns the fixes that let a design tolerate the loss of one node. Scaling out only reduces each node's share of
+/// the failures, so it is among them only where nothing else helps.
 fn against_node_loss(run: &ClusterRun, node: NodeId) -> Candidates {
     let blueprint = run.blueprint();
     let part = run.part_of(node);
@@ -318,6 +318,8 @@ fn against_node_loss(run: &ClusterRun, node: NodeId) -> Candidates {
         (_, Kind::ThirdParty | Kind::ObjectStore) => {
             &[(Own, &[CallLater]), (Callers, &[ShortTimeout, CircuitBreaker])]
         }
+        // Users notice a dead edge only by a time-out. With more edges, fewer users have to.
+        (_, Kind::Cdn) => &[(Own, &[SecondNode, MoreNodes]), (Callers, &[RegionFailover])],
         (_, Kind::LoadBalancer) => {
             &[(Own, &[Standby, FastFailover]), (Callers, &[Retries, RegionFailover, RetryWrites, ServeStale])]
         }

@@ -412,7 +412,14 @@ fn ring(fix: Fix, ring: &mut RingSection, context: &Context) {
                 was_majority.then(|| majority(ring));
             }
         }
-        Majority if ring.sloppy_quorum || !ring.quorums_overlap(regions) || ring.w == 1 => majority(ring),
+        LargerPools => raise(&mut ring.in_flight_max, RingSection::default().in_flight_max),
+        Majority
+            if ring.sloppy_quorum
+                || !ring.quorums_overlap(regions)
+                || ring.quorums(regions).is_some_and(|(_, w)| w == 1) =>
+        {
+            majority(ring)
+        }
         SloppyQuorum if !ring.sloppy_quorum && ring.w > 1 && ring.nodes > ring.n => {
             ring.sloppy_quorum = true;
             ring.hinted_handoff.get_or_insert_default();

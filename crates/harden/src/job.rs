@@ -234,6 +234,12 @@ fn is_near_miss(promise: Promise, status: &PromiseStatus, run: &ClusterRun) -> b
             (None, Promise::BackWithin { ms } | Promise::NeverOlderThan { ms }) => {
                 status.amount > NEAR_MISS_SHARE * ms
             }
+            // No answer was too slow in this run, but the slowest were close.
+            (None, Promise::P99Below { ms }) => {
+                let (recorder, close) =
+                    (run.drained().recorder(), SimDuration::from_ms_f64(NEAR_MISS_SHARE * ms));
+                recorder.reads.count_above(close) + recorder.writes.count_above(close) > 0
+            }
             (None, _) => false,
         }
 }

@@ -13,8 +13,10 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// Number of additional seeds with which a near miss is rerun.
-const OTHER_SEEDS: u64 = 4;
+/// Number of additional seeds with which a near miss is rerun: at first, and if so few runs leave its margin in doubt.
+const OTHER_SEEDS: [u64; 2] = [4, 24];
+/// Number of seeds with which a run that still lacks a margin after all fixes is rerun, to decide it.
+const DECIDING_SEEDS: u64 = 200;
 
 /// A fault target, and the index of the group of promises that is tested against it.
 pub(crate) type Target = (Spot, usize);
@@ -125,7 +127,7 @@ impl Tester {
         while let Some((target, pending)) = open.pop_front() {
             let Outcome::Tried(mut trial) = pending.await else { continue };
             if !scope.is_table {
-                trial = self.with_other_seeds(scenario, &target, trial).await;
+                trial = self.with_other_seeds(scenario, &target, trial, &OTHER_SEEDS).await;
             }
             if scope.without_margin.contains(&target) {
                 trial.promises.retain(|judged| !judged.is_marginal);
@@ -172,41 +174,79 @@ impl Tester {
         obstacles
     }
 
+    /// Decides the counterexamples that only lack a margin, by running much more traffic. Each then violates a promise,
+    /// or has shown a margin and is dropped, or stays undecided.
+    pub async fn decide(&self, scenario: &Scenario, obstacles: Vec<Obstacle>) -> Vec<Obstacle> {
+        let mut left = Vec::new();
+        for Obstacle { target, mut trial } in obstacles {
+            if trial.verdict() != Verdict::Broken {
+                let task = self.task(scenario, &target, &trial.faults, trial.seed);
+                let Outcome::Tried(again) = self.queue.submit(task).await else { continue };
+                trial = self.with_other_seeds(scenario, &target, again, &[DECIDING_SEEDS]).await;
+                trial.promises.retain(Judged::fails);
+            }
+            left.extend((!trial.promises.is_empty()).then_some(Obstacle { target, trial }));
+        }
+        left
+    }
+
     /// Reruns a near miss with other seeds, and returns the first run that violates a promise. If none does,
-    /// returns the original run, with any promise that lacks a statistical margin marked as undecided.
-    async fn with_other_seeds(&self, scenario: &Scenario, target: &Target, mut trial: Trial) -> Trial {
+    /// returns the original run, with any promise that lacks a statistical margin marked as undecided. `stages` has the
+    /// total number of reruns after each stage.
+    async fn with_other_seeds(
+        &self,
+        scenario: &Scenario,
+        target: &Target,
+        mut trial: Trial,
+        stages: &[u64],
+    ) -> Trial {
         if trial.verdict() == Verdict::Broken || !trial.promises.iter().any(|judged| judged.is_near_miss) {
             return trial;
         }
-        let tasks = (1..=OTHER_SEEDS).rev().map(|step| {
-            let mut task = self.task(scenario, target, &trial.faults, trial.seed.wrapping_add(step));
-            // Counts are compared across runs, so all runs need the same length.
-            if let Task::Try { is_whole, .. } = &mut task {
-                *is_whole = true;
-            }
-            task
-        });
         let mut others = Vec::new();
-        for pending in Vec::from_iter(tasks.map(|task| self.queue.submit_first(task))).into_iter().rev() {
-            match pending.await {
-                Outcome::Tried(other) if other.verdict() == Verdict::Broken => return other,
-                Outcome::Tried(other) => others.push(other),
-                _ => {}
+        let mut seeds = 0;
+        for total in stages.iter().copied() {
+            let tasks = (seeds + 1..=total).rev().map(|step| {
+                let mut task = self.task(scenario, target, &trial.faults, trial.seed.wrapping_add(step));
+                // Counts are compared across runs, so all runs need the same length.
+                if let Task::Try { is_whole, .. } = &mut task {
+                    *is_whole = true;
+                }
+                task
+            });
+            for pending in Vec::from_iter(tasks.map(|task| self.queue.submit_first(task))).into_iter().rev() {
+                match pending.await {
+                    Outcome::Tried(other) if other.verdict() == Verdict::Broken => return other,
+                    Outcome::Tried(other) => others.push(other),
+                    _ => {}
+                }
+            }
+            seeds = total;
+            // More runs cannot show a margin if the mean is already half of what is allowed.
+            if narrow_margins(&trial, &others).iter().all(|(_, used)| *used > 0.5) {
+                break;
             }
         }
-        for (index, judged) in trial.promises.iter_mut().enumerate().filter(|(_, judged)| judged.is_near_miss)
-        {
-            let Some((_, allowed)) = judged.budget else { continue };
-            // Exclude the original run: it was selected for its high count, and would bias the estimate.
-            let counts =
-                others.iter().map(|other| other.promises[index].budget.map_or(0.0, |(missed, _)| missed));
-            if !others.is_empty() && !has_margin(&Vec::from_iter(counts), allowed) {
-                (judged.verdict, judged.is_marginal) = (Verdict::Undecided, true);
-                judged.said = text!("harden.no-margin", found = judged.said);
-            }
+        for (index, _) in narrow_margins(&trial, &others) {
+            let judged = &mut trial.promises[index];
+            (judged.verdict, judged.is_marginal) = (Verdict::Undecided, true);
+            judged.said = text!("harden.no-margin", found = judged.said);
         }
         trial
     }
+}
+
+/// Returns the index of each promise of a near miss for which its reruns show no margin, with the share of the error budget
+/// that they use on average. The near miss itself is left out: it was selected for its high count, and would bias the estimate.
+fn narrow_margins(near_miss: &Trial, reruns: &[Trial]) -> Vec<(usize, f64)> {
+    let narrow = |(index, judged): (usize, &Judged)| {
+        let budgets = Vec::from_iter(reruns.iter().map(|rerun| rerun.promises[index].budget));
+        let (_, allowed) = judged.budget.or(budgets.iter().find_map(|budget| *budget))?;
+        let counts = Vec::from_iter(budgets.iter().map(|budget| budget.map_or(0.0, |(missed, _)| missed)));
+        let is_narrow = judged.is_near_miss && !counts.is_empty() && !has_margin(&counts, allowed);
+        is_narrow.then(|| (index, counts.iter().sum::<f64>() / counts.len() as f64 / allowed))
+    };
+    near_miss.promises.iter().enumerate().filter_map(narrow).collect()
 }
 
 /// Whether another seed is very unlikely to exceed the `allowed` count, given the `counts` of several runs.

@@ -90,7 +90,8 @@ impl Bench for Repairer {
         (change, witness): &(Change, Obstacle),
     ) -> Option<Obstacle> {
         let spots = Some([witness.target.0.clone(), Spot::Part(change.part.clone())].into());
-        let scope = Scope { spots, ends_at_first: true, ..self.scope() };
+        // A fix that widens a margin stays, even if the margin is still too narrow.
+        let scope = Scope { spots, ends_at_first: true, without_margin: BTreeSet::new(), ..self.scope() };
         self.tester.pass(&self.tester.request.scenario_with(fewer), scope).await.pop()
     }
 
@@ -154,6 +155,7 @@ impl Repairer {
                 continue;
             }
             list.group_by_part();
+            obstacles = self.tester.decide(&request.scenario_with(&list.changes()), obstacles).await;
             self.publish(&list, &obstacles).await;
             if let Some(verdict) = obstacles.iter().map(|obstacle| obstacle.trial.verdict()).max() {
                 return verdict;

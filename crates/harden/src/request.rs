@@ -73,7 +73,7 @@ impl Request {
             .groups()
             .into_iter()
             .filter_map(|group| SearchSetup::new(&self.search(&self.scenario, group[0])).ok());
-        let mut lengths = Vec::from_iter(setups.map(|setup| Unit::Ms.written(setup.scenario.duration_ms)));
+        let mut lengths = Vec::from_iter(setups.map(|setup| Unit::Ms.written(setup.longest_run_ms())));
         lengths.dedup();
         let or = text!("harden.or");
         text!("harden.lengths", count = lengths.len(), lengths = lengths.join(or))

@@ -118,7 +118,7 @@ impl Incident {
     fn check_faults(&self, checker: &FileChecker) -> Checked {
         for (at, model) in self.faults.iter().enumerate() {
             let field = format!("faults[{at}]");
-            if model.in_all > FAULTS_MAX || model.longest_ms > FAULT_MS_MAX {
+            if model.in_all > FAULTS_MAX || model.usual_longest_ms() > FAULT_MS_MAX {
                 let problem = format!(
                     "may allow at most {FAULTS_MAX} faults (`in_all`) of {FAULT_MS_MAX} ms (`longest_ms`)"
                 );

@@ -171,7 +171,7 @@ fn search_request(incident: &Incident, calm: &Scenario, attempt: u64) -> SearchR
         shrinks: !is_single,
         // Random search finds a single fault quickly, and varies its time and strength between seeds.
         is_guided: !is_single || attempt % 2 == 1,
-        ..SearchRequest::new(calm.clone(), 0, incident.promise, model.clone())
+        ..SearchRequest::new(calm.clone(), 0, incident.promise, model.with_fixed_durations())
     }
 }
 

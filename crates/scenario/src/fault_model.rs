@@ -4,8 +4,8 @@
 //! search can still be broken by other faults.
 //!
 //! Simplified:
-//! - Every fault ends. A crashed machine or a killed process comes back. This takes at most 15 seconds, unless the model
-//!   sets another time.
+//! - Every fault ends. A crashed machine or a killed process comes back. This takes at most 15 seconds, or as long
+//!   as the design needs to notice the fault and to fail over, unless the model sets another time.
 //! - A cut is one fault, even if it cuts many links. A crash of two machines is two faults, unless the model is about
 //!   zones.
 //! - A slow machine is 10 to 1,000 times slower, a clock is up to 30 seconds wrong, and a spike is 2 to 5 times the load.
@@ -32,6 +32,9 @@ use serde_json::Value;
 pub const FAULTS_MAX: u32 = 8;
 /// The longest fault that a model can allow: ten minutes.
 pub const LONGEST_MS_MAX: f64 = 600_000.0;
+
+/// The longest fault of a model that sets none, unless the design has longer timers.
+pub const USUAL_LONGEST_MS: f64 = 15_000.0;
 
 /// A kind of fault that a model can allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -110,7 +113,8 @@ pub struct FaultModel {
     /// partition.
     pub spare: Vec<String>,
     pub shortest_ms: f64,
-    pub longest_ms: f64,
+    /// If it is `None`, faults last up to [`USUAL_LONGEST_MS`], and some outlast the design's own timers.
+    pub longest_ms: Option<f64>,
 }
 
 impl Default for FaultModel {
@@ -123,7 +127,7 @@ impl Default for FaultModel {
             only: Vec::new(),
             spare: Vec::new(),
             shortest_ms: 500.0,
-            longest_ms: 15_000.0,
+            longest_ms: None,
         }
     }
 }
@@ -165,6 +169,17 @@ impl FaultModel {
         Ok(FaultModel { kinds, ..FaultModel::default() })
     }
 
+    /// Returns how long a fault can last whatever the design's timers are.
+    pub fn usual_longest_ms(&self) -> f64 {
+        self.longest_ms.unwrap_or(USUAL_LONGEST_MS)
+    }
+
+    /// Returns the model without the longer faults that a design's timers would add.
+    #[must_use]
+    pub fn with_fixed_durations(&self) -> FaultModel {
+        FaultModel { longest_ms: Some(self.usual_longest_ms()), ..self.clone() }
+    }
+
     /// Validates the model's counts and durations. Names are checked later, against a design.
     pub fn check(&self) -> Result<(), String> {
         if self.kinds.is_empty() {
@@ -176,8 +191,8 @@ impl FaultModel {
             }
         }
         let spans = [
-            ("longest_ms", self.longest_ms, LONGEST_MS_MAX),
-            ("shortest_ms", self.shortest_ms, self.longest_ms),
+            ("longest_ms", self.usual_longest_ms(), LONGEST_MS_MAX),
+            ("shortest_ms", self.shortest_ms, self.usual_longest_ms()),
         ];
         for (name, ms, most) in spans {
             if !(1.0..=most).contains(&ms) {
@@ -191,13 +206,14 @@ impl FaultModel {
     pub fn describe(&self) -> String {
         let kinds: Vec<&str> = self.kinds.iter().map(|kind| kind.describe()).collect();
         let (kinds, least, seconds) =
-            (kinds.join(separator()), self.shortest_ms / 1e3, self.longest_ms / 1e3);
+            (kinds.join(separator()), self.shortest_ms / 1e3, self.usual_longest_ms() / 1e3);
         let mut sentences = vec![match self.in_all {
             1 => text!("model.allows-one", kinds, least, seconds),
             in_all => {
                 text!("model.allows", kinds, at_a_time = self.at_a_time.min(in_all), in_all, least, seconds)
             }
         }];
+        sentences.extend(self.longest_ms.is_none().then(|| text!("model.outlasts").to_string()));
         sentences.extend(self.zones.then(|| text!("model.zones").to_string()));
         sentences.extend((!self.only.is_empty()).then(|| text!("model.only", names = in_words(&self.only))));
         sentences

@@ -64,6 +64,7 @@ mod switch_groups;
 pub mod switches;
 pub mod systems;
 pub mod tables;
+pub mod timers;
 mod traffic_schema;
 pub mod typos;
 pub mod validate;

@@ -225,10 +225,24 @@ impl RingSection {
         if self.n_per_region { self.n * regions.max(1) as u32 } else { self.n }
     }
 
-    /// Returns whether read and write quorums always intersect: R + W exceeds the number of replicas, and no
-    /// consistency level is set.
+    /// Returns how many replicas a read and a write wait for: R and W, or what their consistency levels amount to.
+    /// `None` if a level counts the replicas of several regions apart.
+    pub fn quorums(&self, regions: usize) -> Option<(u32, u32)> {
+        let copies = self.copies_max(regions);
+        let count = |level: Option<LevelName>, number: u32| match level {
+            None => Some(number),
+            Some(LevelName::LocalOne | LevelName::LocalQuorum | LevelName::EachQuorum) if regions > 1 => None,
+            Some(LevelName::One | LevelName::LocalOne) => Some(1),
+            Some(LevelName::Two) => Some(2),
+            Some(LevelName::Quorum | LevelName::LocalQuorum | LevelName::EachQuorum) => Some(copies / 2 + 1),
+            Some(LevelName::All) => Some(copies),
+        };
+        count(self.read_level, self.r).zip(count(self.write_level, self.w))
+    }
+
+    /// Returns whether read and write quorums always intersect.
     pub fn quorums_overlap(&self, regions: usize) -> bool {
-        self.read_level.is_none() && self.write_level.is_none() && self.r + self.w > self.copies_max(regions)
+        self.quorums(regions).is_some_and(|(r, w)| r + w > self.copies_max(regions))
     }
 }
 

@@ -153,7 +153,7 @@ fn is_confirmed(write: &Support, copies: &[Hop]) -> bool {
 fn take_all_copies(guesser: &Guesser, write: &Support) -> Vec<Schedule> {
     let copies = guesser.record(write);
     let begun_ms = begun_ms(write);
-    let longest_wait_ms = guesser.setup.model.longest_ms * 0.8;
+    let longest_wait_ms = guesser.setup.usual_ms * 0.8;
     let mut lists = Vec::new();
     for taken in 1..=copies.len() {
         let (taken, others) = copies.split_at(taken);

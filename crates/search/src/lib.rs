@@ -12,6 +12,7 @@
 //! [`remedies`] tests design changes against the counterexample.
 
 pub mod descent;
+mod durations;
 mod evaluation;
 pub mod finding;
 mod forks;

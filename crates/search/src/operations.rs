@@ -73,7 +73,11 @@ impl SearchSetup {
 
     /// Returns the scenario that runs `faults` during the planned operations.
     pub fn scenario_with(&self, faults: &Schedule) -> Scenario {
-        Scenario { faults: self.with_operations(faults), ..self.scenario.clone() }
+        Scenario {
+            faults: self.with_operations(faults),
+            duration_ms: self.duration_ms(faults),
+            ..self.scenario.clone()
+        }
     }
 
     /// Appends to a sentence which operations ran, if any did.

@@ -29,16 +29,21 @@ pub fn varied(setup: &SearchSetup, schedule: &Schedule, rng: &mut Stream) -> Sch
         number => {
             let at_ms =
                 if number == 3 { old.at_ms + for_ms * rng.unit() } else { end_ms(&old) + 200.0 * rng.unit() };
-            schedule.push(setup.timed(fault(setup, rng), at_ms, setup.model.longest_ms * rng.unit()));
+            let fault = fault(setup, rng);
+            let for_ms = setup.longest_ms(&fault) * rng.unit();
+            schedule.push(setup.timed(fault, at_ms, for_ms));
         }
     }
     schedule
 }
 
 fn timed(setup: &SearchSetup, rng: &mut Stream) -> ScheduledFault {
-    let for_ms = setup.model.shortest_ms + (setup.model.longest_ms - setup.model.shortest_ms) * rng.unit();
-    let at_ms = setup.from_ms + (setup.until_ms - for_ms - setup.from_ms) * rng.unit();
-    setup.timed(fault(setup, rng), libm::floor(at_ms), for_ms)
+    let (length, start, fault) = (rng.unit(), rng.unit(), fault(setup, rng));
+    let longest_ms = setup.longest_ms(&fault);
+    let for_ms = setup.model.shortest_ms + (longest_ms - setup.model.shortest_ms) * length;
+    let until_ms = setup.until_ms + (longest_ms - setup.usual_ms);
+    let at_ms = setup.from_ms + (until_ms - for_ms - setup.from_ms) * start;
+    setup.timed(fault, libm::floor(at_ms), for_ms)
 }
 
 fn fault(setup: &SearchSetup, rng: &mut Stream) -> FaultSpec {

@@ -117,10 +117,12 @@ impl Attack {
 
     /// Returns the request that runs this fault search against one design of a scenario.
     pub fn on(&self, scenario: Scenario, cluster: usize) -> SearchRequest {
+        let faults =
+            if self.single_faults { self.faults.clone() } else { self.faults.with_fixed_durations() };
         SearchRequest {
             schedules: self.schedules,
             pass: if self.single_faults { Pass::Whole } else { Pass::Skipped },
-            ..SearchRequest::new(scenario, cluster, self.promise, self.faults.clone())
+            ..SearchRequest::new(scenario, cluster, self.promise, faults)
         }
     }
 }

@@ -12,6 +12,7 @@ use super::plan::Plan;
 use super::setup::{SearchSetup, end_ms};
 use super::survey::{Role, SLICE_MS, SURVEY_MS, Survey};
 use super::{Schedule, SearchError, SearchRequest};
+use faultline_cluster::causes::Reaction;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Wanted;
 use faultline_engine::{SimDuration, SimTime};
@@ -74,6 +75,8 @@ pub struct Tried {
     /// The simulated time from the first fault to the end of the trial.
     pub simulated_ms: f64,
     pub lineage: Option<Lineage>,
+    /// The parts in which a replica was promoted.
+    pub failed_over: Vec<usize>,
 }
 
 pub struct Rig {
@@ -122,7 +125,7 @@ impl Rig {
 
     fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
         let script = FaultSchedule::new(&self.setup.with_operations(faults), &[]);
-        let (promise, end) = (self.setup.promise, self.calm.end());
+        let (promise, end) = (self.setup.promise, moment(self.setup.duration_ms(faults)));
         let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
         let operations = self.setup.scenario.faults.iter().map(|operation| operation.at_ms);
         let lifted_ms = faults.iter().map(end_ms).chain(operations).fold(0.0, f64::max);
@@ -141,6 +144,7 @@ impl Rig {
             }
             None => self.calm_until(begin, &script),
         };
+        state.clusters[0].end_at(end);
         let is_surveyed = faults.is_empty() && self.request.has_pass();
         let lineage = look_ms.map(|look_ms| self.look(&mut state, &script, look_ms, is_surveyed));
         while state.now < enough && !is_certain(&state) {
@@ -154,7 +158,11 @@ impl Rig {
             status = PromiseStatus::of(promise, &state.clusters[0], &script);
         }
         let (closeness, strain) = closeness(promise, &status, &state.clusters[0]);
+        let run = &state.clusters[0];
+        let promotions =
+            run.recoveries().iter().filter(|one| one.reaction == Reaction::Promotion && one.at > begin);
         Tried {
+            failed_over: promotions.filter(|_| !faults.is_empty()).map(|one| run.part_of(one.node)).collect(),
             standing: status,
             closeness,
             strain,

@@ -5,9 +5,13 @@
 //! 0 ── warm-up ──┬────── faults begin and end ──────┬── aftermath ──┐
 //!             from_ms                            until_ms       duration
 //! ```
+//!
+//! A fault that has to outlast a long timer of the design can end after `until_ms`. Its run is longer by as much.
 
 use super::Schedule;
+use super::durations;
 use super::request::{SearchError, SearchRequest};
+use super::single_faults::is_sudden;
 use faultline_cluster::directory::Directory;
 use faultline_engine::NodeId;
 use faultline_report::promises::misfit;
@@ -20,9 +24,11 @@ use faultline_scenario::names::{NodeRole, seats};
 use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::Redelivery;
 use faultline_scenario::schema::{ChecksSection, TriggerMode};
+use faultline_scenario::timers::{Expiry, Timer};
 use faultline_scenario::validate::{validate, validate_command};
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_texts::text;
+use std::collections::BTreeSet;
 
 /// Fault-free warm-up time in ms, in which leaders are elected and connections are opened.
 const WARM_UP_MS: f64 = 2_000.0;
@@ -49,7 +55,12 @@ pub struct SearchSetup {
     pub design: Design,
     pub directory: Directory,
     pub promise: Promise,
+    /// The fault model. Its `longest_ms` is that of the longest fault that the search tries on this design.
     pub model: FaultModel,
+    /// The longest duration of a fault that does not have to outlast a timer.
+    pub usual_ms: f64,
+    /// For each part, the timers that a fault of its nodes starts.
+    timers: Vec<Vec<Timer>>,
     /// The nodes that faults may be aimed at.
     pub targets: Vec<NodeId>,
     /// The third-party provider nodes. They have no machines, so only network faults can affect them.
@@ -84,15 +95,15 @@ impl SearchSetup {
         let (from_ms, until_ms) = match aftermath_ms {
             Some(_) => (
                 begins().reduce(f64::min).map_or(0.0, |first| first - WARM_UP_MS).max(WARM_UP_MS),
-                begins().fold(WARM_UP_MS, f64::max) + ROOM_MS + model.longest_ms,
+                begins().fold(WARM_UP_MS, f64::max) + ROOM_MS + model.usual_longest_ms(),
             ),
             None => (
                 WARM_UP_MS.min(libm::floor(own_ms / 5.0)),
                 own_ms - SHORTENED_BY_MS.min(libm::floor(own_ms / 5.0)),
             ),
         };
-        model.longest_ms = model.longest_ms.min(until_ms - from_ms);
-        model.shortest_ms = model.shortest_ms.min(model.longest_ms);
+        let usual_ms = model.usual_longest_ms().min(until_ms - from_ms);
+        model.shortest_ms = model.shortest_ms.min(usual_ms);
         let scenario = Scenario {
             clusters: vec![cluster.clone()],
             duration_ms: begins().fold(until_ms + aftermath_ms.unwrap_or(0.0), f64::max).min(DURATION_MS_MAX),
@@ -115,7 +126,20 @@ impl SearchSetup {
         if targets.is_empty() {
             return Err(SearchError::Model(text!("search.no-target").to_string()));
         }
+        let timers =
+            Vec::from_iter((0..design.parts.len()).map(|part| design.timers(part, &scenario.workload)));
+        let of_targets = targets.iter().map(|node| &timers[usize::from(directory.seats[node.index()].part)]);
+        let needed_ms = of_targets.map(|timers| match aftermath_ms {
+            Some(_) => durations::around(timers).last().copied().unwrap_or(0.0),
+            // The promise covers the whole run. A run is not lengthened for a time-out that users no longer wait for.
+            None => durations::reacted_ms(timers),
+        });
+        let allowed_ms =
+            model.longest_ms.unwrap_or(f64::INFINITY).min(DURATION_MS_MAX - scenario.duration_ms + usual_ms);
+        model.longest_ms = Some(needed_ms.fold(usual_ms, f64::max).min(allowed_ms));
         Ok(SearchSetup {
+            usual_ms,
+            timers,
             scenario,
             design,
             directory,
@@ -195,19 +219,73 @@ impl SearchSetup {
     /// between the shortest and the longest allowed.
     pub fn timed(&self, fault: FaultSpec, at_ms: f64, for_ms: f64) -> ScheduledFault {
         let at_ms = libm::round(at_ms * 1e3) / 1e3;
-        let for_ms = libm::floor(for_ms.min(self.until_ms - at_ms))
-            .clamp(self.model.shortest_ms, self.model.longest_ms);
+        let longest_ms = self.longest_ms(&fault);
+        let room_ms = self.until_ms + longest_ms - self.usual_ms - at_ms;
+        let for_ms = libm::floor(for_ms.min(room_ms)).clamp(self.model.shortest_ms, longest_ms);
         ScheduledFault { at_ms, for_ms: Some(for_ms), fault }
+    }
+
+    /// Returns the timers that a fault starts. A network fault counts as a fault of its smaller side.
+    pub(super) fn timers_of(&self, fault: &FaultSpec) -> Vec<Timer> {
+        let sides =
+            fault.selectors().into_iter().map(|side| Vec::from_iter(self.directory.select(side).iter()));
+        let nodes = sides.min_by_key(Vec::len).unwrap_or_default();
+        let parts = BTreeSet::from_iter(nodes.into_iter().map(|node| usize::from(self.part(node))));
+        parts.into_iter().flat_map(|part| self.timers[part].clone()).collect()
+    }
+
+    /// Returns how long a fault lasts at most: the usual time, or until the design has reacted to it.
+    pub(super) fn longest_ms(&self, fault: &FaultSpec) -> f64 {
+        let allowed_ms = self.model.usual_longest_ms();
+        if allowed_ms == self.usual_ms {
+            return allowed_ms;
+        }
+        durations::reacted_ms(&self.timers_of(fault)).clamp(self.usual_ms, allowed_ms)
+    }
+
+    /// Returns the duration of the run that has these faults.
+    pub fn duration_ms(&self, faults: &Schedule) -> f64 {
+        let last_ms = faults.iter().map(end_ms).filter(|ms| ms.is_finite()).fold(self.until_ms, f64::max);
+        self.scenario.duration_ms + libm::ceil(last_ms - self.until_ms)
+    }
+
+    /// Returns the duration of the longest run.
+    pub fn longest_run_ms(&self) -> f64 {
+        self.scenario.duration_ms + self.model.usual_longest_ms() - self.usual_ms
+    }
+
+    /// Returns the stores that may not fail over within the longest fault of the model, each with the time that it can
+    /// take.
+    pub(super) fn slow_failovers(&self) -> Vec<(usize, f64)> {
+        let servers = self
+            .targets
+            .iter()
+            .filter(|node| matches!(self.post(**node), NodeRole::Mysql { .. } | NodeRole::Cache(_)));
+        let stores = BTreeSet::from_iter(
+            servers.filter(|node| !self.is_plain_cache(**node)).map(|node| usize::from(self.part(*node))),
+        );
+        let slowest = |part: usize| {
+            let failovers = self.timers[part].iter().filter(|timer| timer.expiry == Expiry::Failover);
+            let timer = failovers.max_by(|one, other| one.latest_ms.total_cmp(&other.latest_ms))?;
+            (durations::outlasting_ms(timer) > self.model.usual_longest_ms())
+                .then_some((part, timer.latest_ms))
+        };
+        stores
+            .into_iter()
+            .filter(|_| self.model.kinds.iter().copied().any(is_sudden))
+            .filter_map(slowest)
+            .collect()
     }
 
     /// Whether the fault model allows a schedule.
     pub fn allows(&self, schedule: &Schedule) -> bool {
         let lasting_at =
             |ms: f64| schedule.iter().filter(|other| other.at_ms <= ms && ms < end_ms(other)).count();
+        let longest_ms = self.model.usual_longest_ms();
         let is_allowed = |one: &ScheduledFault| {
-            one.for_ms.is_some_and(|ms| (self.model.shortest_ms..=self.model.longest_ms).contains(&ms))
+            one.for_ms.is_some_and(|ms| (self.model.shortest_ms..=longest_ms).contains(&ms))
                 && one.at_ms >= self.from_ms
-                && end_ms(one) <= self.until_ms
+                && end_ms(one) <= self.until_ms + longest_ms - self.usual_ms
                 && lasting_at(one.at_ms) <= self.model.at_a_time as usize
                 && self.may_happen(&one.fault)
         };

@@ -1,16 +1,18 @@
 //! The systematic pass with which a search begins: every single fault.
 //!
 //! Each role that the survey found gets each kind of fault in the model, for the shortest and the longest
-//! duration, and at a quiet moment also for one between them. A fault is also injected at the role's critical moments if
+//! duration. At a quiet moment it also lasts a time between them, and just under and just over each timer that it starts
+//! (`durations`). A fault is also injected at the role's critical moments if
 //! timing can matter, that is, if the promise is about data and the fault takes effect at once. Such faults
 //! also strike the participants of a planned operation at each of its phases. The pass uses no randomness.
 
 use super::Schedule;
 use super::descent::fingerprint;
+use super::durations;
 use super::setup::{DRIFTS, SearchSetup, fault_between};
 use super::survey::{Duty, Role};
 use faultline_engine::NodeId;
-use faultline_scenario::fault::{FaultSpec, Selector};
+use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::fault_model::Kind::{self, *};
 use faultline_scenario::kind::Kind as PartKind;
 use faultline_scenario::names::NodeRole;
@@ -79,21 +81,31 @@ pub(super) fn schedules(setup: &SearchSetup, roles: &[Role]) -> Vec<Schedule> {
     let kinds = KINDS.into_iter().filter(|kind| setup.model.kinds.contains(kind));
     let mut strikes: Vec<Strike> = kinds.flat_map(|kind| strikes(setup, roles, kind)).collect();
     strikes.sort_by_key(|strike| strike.rank);
+    let (usual_ms, shortest_ms) = (setup.usual_ms, setup.model.shortest_ms);
+    let middle_ms = Some(libm::floor(usual_ms * MIDDLE)).filter(|ms| *ms > 2.0 * shortest_ms);
+    let quiet = || strikes.iter().filter(|strike| strike.rank >= QUIET);
+    let longest = strikes.iter().map(|strike| (strike, setup.longest_ms(&strike.fault)));
+    let shortest = strikes.iter().map(|strike| (strike, shortest_ms));
+    let between =
+        quiet().flat_map(|strike| [usual_ms].into_iter().chain(middle_ms).map(move |ms| (strike, ms)));
+    let at_timers =
+        quiet().filter(|strike| Kind::of(&strike.fault).is_some_and(is_sudden)).flat_map(|strike| {
+            durations::around(&setup.timers_of(&strike.fault)).into_iter().map(move |ms| (strike, ms))
+        });
+    let schedule = |(strike, for_ms): (&Strike, f64)| {
+        // In a short run, a long fault has to begin early to fit.
+        let at_ms = strike.at_ms.min(libm::floor(setup.until_ms - for_ms.min(usual_ms))).max(setup.from_ms);
+        let at_ms = libm::round(at_ms * 1e3) / 1e3;
+        vec![ScheduledFault { at_ms, for_ms: Some(for_ms), fault: strike.fault.clone() }]
+    };
     let mut seen = BTreeSet::new();
-    let mut all = Vec::new();
-    let (longest_ms, shortest_ms) = (setup.model.longest_ms, setup.model.shortest_ms);
-    let middle_ms = Some(longest_ms * MIDDLE).filter(|ms| *ms > 2.0 * shortest_ms);
-    for for_ms in [longest_ms, shortest_ms].into_iter().chain(middle_ms) {
-        for strike in strikes.iter().filter(|strike| Some(for_ms) != middle_ms || strike.rank >= QUIET) {
-            // In a short run, a long fault has to begin early to fit.
-            let at_ms = strike.at_ms.min(libm::floor(setup.until_ms - for_ms)).max(setup.from_ms);
-            let schedule = vec![setup.timed(strike.fault.clone(), at_ms, for_ms)];
-            if seen.insert(fingerprint(&schedule)) && setup.can_run(&schedule) {
-                all.push(schedule);
-            }
-        }
-    }
-    all
+    let all = longest.chain(shortest).chain(between).chain(at_timers).map(schedule);
+    all.filter(|schedule| seen.insert(fingerprint(schedule)) && setup.can_run(schedule)).collect()
+}
+
+/// Whether a kind of fault takes effect at once, and so starts the timers that watch a node.
+pub(super) fn is_sudden(kind: Kind) -> bool {
+    !matches!(kind, Loss | Slow | Clock | Spike)
 }
 
 /// Returns all faults of one kind that the single-fault pass tries.
@@ -103,7 +115,7 @@ fn strikes(setup: &SearchSetup, roles: &[Role], kind: Kind) -> Vec<Strike> {
     let hit = |node| setup.fault(kind, node, &[], STRONG);
     let is_about_data =
         !setup.promise.is_about_answers() && !matches!(setup.promise, Promise::P99Below { .. });
-    let is_sudden = !matches!(kind, Loss | Slow | Clock | Spike);
+    let is_sudden = is_sudden(kind);
     let any_quiet_ms = roles.first().map_or(setup.from_ms, |role| role.quiet_ms);
     if kind == Spike {
         add(4, hit(setup.targets[0]), any_quiet_ms);

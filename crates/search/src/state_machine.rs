@@ -12,8 +12,10 @@ use super::rig::{Done, Job, Rig, Tried};
 use super::setup::SearchSetup;
 use super::single_faults::{self, Pass, SingleFaults};
 use super::{SCHEDULES_MAX, Schedule, SearchError, SearchRequest};
+use faultline_quantity::Unit;
 use faultline_report::coverage::Unjudged;
 use faultline_report::verdict::Verdict;
+use faultline_texts::text;
 use std::collections::VecDeque;
 
 /// Maximum number of fault schedules handed out per round, and so the most workers that can be busy. The
@@ -61,6 +63,8 @@ pub struct Search {
     undecided: u32,
     /// Which operations went unchecked in the first inconclusive run, and why.
     unjudged: Option<Unjudged>,
+    /// The stores whose failover may take longer than any fault, and has not happened yet, each with its time in ms.
+    untested_failovers: Vec<(usize, f64)>,
     shrink_runs: u32,
     simulated_ms: f64,
     first_harm: Option<String>,
@@ -70,11 +74,12 @@ impl Search {
     pub fn new(request: SearchRequest) -> Result<Search, SearchError> {
         let setup = SearchSetup::new(&request)?;
         if Plan::new(&request).next(&setup).is_none() {
-            return Err(SearchError::Model(faultline_texts::text!("search.no-target").to_string()));
+            return Err(SearchError::Model(text!("search.no-target").to_string()));
         }
         let mut plan = Plan::new(&request);
         let calm = plan.calm(&setup);
         let mut search = Search {
+            untested_failovers: if request.has_pass() { setup.slow_failovers() } else { Vec::new() },
             request,
             setup,
             singles: Vec::new(),
@@ -186,6 +191,7 @@ impl Search {
         let closest = self.closest_single.iter().chain(self.plan.closest()).filter(|_| !self.has_found());
         let closest = closest.max_by(|one, other| one.1.closeness.total_cmp(&other.1.closeness));
         let is_at_limit = !self.has_found() && self.schedules >= self.schedules_max();
+        let unjudged = self.unjudged.clone().or_else(|| self.untested_failover());
         Finding {
             design: self.setup.design.name.clone(),
             promise: self.setup.promise,
@@ -193,11 +199,11 @@ impl Search {
             seed: self.request.seed,
             first_harm: self.first_harm.clone(),
             doubt: doubt(&self.setup).filter(|_| !self.has_found()),
-            run_ms: self.setup.scenario.duration_ms,
+            run_ms: self.setup.longest_run_ms(),
             schedules: self.schedules,
             undecided: self.undecided,
-            verdict: Verdict::of(self.has_found(), self.schedules > 0 && self.unjudged.is_none()),
-            unjudged: self.unjudged.clone().filter(|_| !self.has_found()),
+            verdict: Verdict::of(self.has_found(), self.schedules > 0 && unjudged.is_none()),
+            unjudged: unjudged.filter(|_| !self.has_found()),
             single_faults: self
                 .pass
                 .as_ref()
@@ -207,6 +213,17 @@ impl Search {
             closest: closest.map(|(faults, tried)| Closest::of(&self.setup, faults, &tried.strain)),
             broken: if let Phase::Broken(found) = &self.phase { Some(Break::clone(found)) } else { None },
         }
+    }
+
+    /// Returns why the search proves nothing about a store that never failed over.
+    fn untested_failover(&self) -> Option<Unjudged> {
+        let (part, ms) = self.untested_failovers.first()?;
+        let (part, time) = (&self.setup.design.parts[*part], Unit::Ms.written(*ms));
+        let longest = Unit::Ms.written(self.setup.model.usual_longest_ms());
+        Some(Unjudged::new(
+            vec![part.key.clone()],
+            text!("search.no-failover", part = part.name(), time, longest),
+        ))
     }
 
     /// Returns how many of the current round's jobs are within the limit on schedules.
@@ -234,6 +251,7 @@ impl Search {
         }
         if !faults.is_empty() {
             self.schedules += 1;
+            self.untested_failovers.retain(|(part, _)| !tried.failed_over.contains(part));
             self.undecided += u32::from(!tried.standing.is_decided);
         }
         if !tried.standing.is_decided && self.unjudged.is_none() {

@@ -5,7 +5,6 @@ use super::output;
 use faultline_by_hand::anomalies::{Anomaly, ENGINES, levels, table};
 use faultline_markup::{Align, columns};
 use serde_json::json;
-use std::fmt::Write;
 use std::process::ExitCode;
 
 pub fn anomalies(as_json: bool) -> Result<ExitCode, CommandError> {

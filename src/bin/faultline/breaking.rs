@@ -225,8 +225,8 @@ fn model(options: &BreakOptions) -> Result<FaultModel, CommandError> {
 
     model.at_a_time = options.at_a_time.unwrap_or(model.at_a_time);
     model.in_all = options.in_all.unwrap_or(model.in_all.max(options.at_a_time.unwrap_or(0)));
-    model.longest_ms = options.longest_ms.map_or(model.longest_ms, f64::from);
-    model.shortest_ms = model.shortest_ms.min(model.longest_ms);
+    model.longest_ms = options.longest_ms.map(f64::from).or(model.longest_ms);
+    model.shortest_ms = model.shortest_ms.min(model.usual_longest_ms());
     model.spare.extend(options.spare.iter().cloned());
     Ok(model)
 }

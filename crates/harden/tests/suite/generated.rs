@@ -134,6 +134,47 @@ fn a_sample_of_generated_designs_holds_against_one_zone() {
     assert!(failed.is_empty(), "{failed:#?}");
 }
 
+const FAST: &str = "p99-below:600ms";
+
+fn one_pause(file: &Value, promises: &[&str]) -> Request {
+    let mut asked = request(file, promises, "one-crash");
+    asked.faults.kinds = vec![faultline_scenario::fault_model::Kind::Pause];
+    asked
+}
+
+#[test]
+fn what_held_survives_a_pause_that_ends_just_before_a_timer() {
+    assert_eq!(
+        failure(one_pause(&faultline_test_runs::input("verdicts/28-held-and-then-broken"), &[FAST])),
+        None
+    );
+}
+
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn a_design_with_a_cdn_gets_the_fix_that_gives_it_a_margin() {
+    let file = faultline_test_runs::input("verdicts/29-undecided-too-early");
+    assert_eq!(failure(request(&file, &[NO_LOSS, ANSWERED], "one-crash")), None);
+}
+
+/// Hardening need not find a repair here. [`failure`] panics if it calls a design held that another seed breaks.
+#[test]
+#[ignore = "cargo xtask test --long seeds"]
+fn whatever_held_survives_other_seeds_for_data_answers_and_latency() {
+    let mut held = 0;
+    for (index, wires) in runnable_sketches().skip(100).take(18).enumerate() {
+        let promises = [[NO_LOSS, ANSWERED, FAST][index % 3]];
+        println!("{wires} {promises:?}");
+        let mut asked = one_pause(&design(&wires), &promises);
+        asked.faults.kinds.extend([faultline_scenario::fault_model::Kind::Crash].repeat(index % 2));
+        held += usize::from(
+            asked.promises.iter().all(|promise| Search::new(asked.search(&asked.scenario, *promise)).is_ok())
+                && failure(asked).is_none(),
+        );
+    }
+    assert!(held >= 12, "only {held} designs held, so little was tested");
+}
+
 /// Draws an architecture on the board, as `crates/board/tests/suite/meanings.rs` does.
 fn published(architecture: &Value) -> (String, Value) {
     let key = |name: &Value| name.as_str().unwrap().to_lowercase().replace(' ', "-");

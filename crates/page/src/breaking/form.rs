@@ -108,7 +108,9 @@ impl Form {
                         .for_each(|own| *own = own.with_limit(limit)),
                     (Number::AtATime, Some(faults)) => self.model.at_a_time = faults as u32,
                     (Number::InAll, Some(faults)) => self.model.in_all = faults as u32,
-                    (Number::Longest, Some(seconds)) => self.model.longest_ms = libm::round(seconds * 1e3),
+                    (Number::Longest, Some(seconds)) => {
+                        self.model.longest_ms = Some(libm::round(seconds * 1e3))
+                    }
                 }
             }
         }
@@ -199,7 +201,7 @@ impl Form {
                 <div class="numbers">
                     { self.number(Number::AtATime, f64::from(model.at_a_time), "", faults, act) }
                     { self.number(Number::InAll, f64::from(model.in_all), "", faults, act) }
-                    { self.number(Number::Longest, model.longest_ms / 1e3, "s", (model.shortest_ms / 1e3, LONGEST_MS_MAX / 1e3), act) }
+                    { self.number(Number::Longest, model.usual_longest_ms() / 1e3, "s", (model.shortest_ms / 1e3, LONGEST_MS_MAX / 1e3), act) }
                 </div>
             </div>
         }

@@ -86,7 +86,7 @@ fn any_model() -> impl Strategy<Value = FaultModel> {
             at_a_time,
             in_all,
             zones,
-            longest_ms: f64::from(seconds) * 1e3,
+            longest_ms: Some(f64::from(seconds) * 1e3),
             ..FaultModel::default()
         },
     )
@@ -129,7 +129,7 @@ proptest! {
             for one in &faults {
                 let kind = Kind::of(&one.fault).expect("a kind of the models");
                 let beside = faults.iter().filter(|other| other.at_ms <= one.at_ms && end_ms(other) > one.at_ms);
-                prop_assert!(model.kinds.contains(&kind) && one.for_ms <= Some(model.longest_ms), "{one:?}");
+                prop_assert!(model.kinds.contains(&kind) && one.for_ms <= model.longest_ms, "{one:?}");
                 prop_assert!(beside.count() <= model.at_a_time as usize, "{faults:?}");
                 prop_assert!(kind.has_sides() || !directory.acts_on(&one.fault).contains(&spared), "{one:?}");
             }
