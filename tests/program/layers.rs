@@ -96,6 +96,7 @@ fn the_scenario_format_uses_nothing_that_is_derived_from_it() {
             "script_clients",
             "service_tables",
             "tables",
+            "timers",
         ],
         &["validate"],
         &["legacy", "parse", "idle", "draft", "file_checker", "wiring"],

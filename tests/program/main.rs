@@ -43,6 +43,7 @@ mod texts;
 mod token_ring;
 mod transactions;
 mod translations;
+mod verdicts;
 mod whole_numbers;
 
 mod harden;

@@ -23,9 +23,12 @@ pub fn text(session: &Session, report: &RunReport) -> String {
     let names = report.clusters.iter().map(|cluster| cluster.name.as_str());
     let head: Vec<&str> = std::iter::once("").chain(names).collect();
     let ending = ending_beside_explanations(session);
-    let came = ending.designs.iter().map(|came| format!("**{}**: {}", escape(&came.name), came.sentence));
+    let came = ending
+        .designs
+        .iter()
+        .map(|came| format!("**{}**: {}", escape(&came.name), emphasised(&came.sentence)));
     list(&mut out, text!("ending.title"), came);
-    let _ = write!(out, "\n{} {}\n", text!("ending.next"), ending.next);
+    let _ = write!(out, "\n{} {}\n", text!("ending.next"), emphasised(&ending.next));
     for section in super::explanations::sections(session) {
         let design = |(name, rows): &(String, Vec<(&str, String)>)| {
             let rows =
@@ -97,9 +100,7 @@ fn narration(out: &mut String, session: &Session) {
         };
         let cluster =
             names(session, &clusters).map_or(String::new(), |names| format!("{}: ", escape(&names)));
-        // The narration's `**` markers are Markdown bold as they are.
-        let text: Vec<String> = what.split("**").map(escape).collect();
-        format!("{:.3} s {cluster}{}", line.at_ns as f64 / 1e9, text.join("**"))
+        format!("{:.3} s {cluster}{}", line.at_ns as f64 / 1e9, emphasised(&what))
     };
     list(out, text!("report.happened"), read(session.narration()).into_iter().map(line));
 }
@@ -135,7 +136,7 @@ pub fn escape(text: &str) -> String {
     for character in text.chars() {
         match character {
             '\n' | '\r' => out.push(' '),
-            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '#' => {
+            '\\' | '`' | '*' | '_' | '[' | ']' | '<' | '>' | '|' | '#' | '&' | '~' => {
                 out.push('\\');
                 out.push(character);
             }

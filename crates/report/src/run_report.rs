@@ -91,7 +91,6 @@ pub struct ClusterReport {
     pub name: String,
     pub kind: &'static str,
     /// The metrics of each part of the design, keyed by name.
-    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub parts: BTreeMap<String, PartReport>,
     pub trace_hash: String,
     pub events: u64,

@@ -25,7 +25,14 @@ fn against_root(run: &ClusterRun, cause: &RootCause) -> String {
     let is_whole_part = cause.is_some_and(|cause| {
         cause.mechanism == Mechanism::NoNodeLeft && faultline_fixes::strikes_whole_part(run, cause)
     });
-    let otherwise = if is_whole_part { text!("advice.whole-part") } else { text!("advice.none") };
+    let otherwise = match cause.map(|cause| cause.mechanism) {
+        _ if is_whole_part => text!("advice.whole-part"),
+        // The limit belongs to the workload, which no fix changes.
+        Some(Mechanism::Refusal(faultline_workload::operation::Cause::ClientBusy)) => {
+            text!("advice.client-limit")
+        }
+        _ => text!("advice.none"),
+    };
     cause.and_then(|cause| against(run, cause)).unwrap_or_else(|| otherwise.to_string())
 }
 

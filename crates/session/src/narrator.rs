@@ -562,8 +562,11 @@ fn topic_of(what: Findings) -> Topic {
 /// Whether the design guarantees that this read is not stale. Caches, replicas, logs and quorums that need
 /// not overlap give no such guarantee.
 fn is_fresh_by_design(run: &ClusterRun, read: &Completed) -> bool {
-    let quorums_overlap =
-        |ring: &RingSection| !ring.n_per_region && ring.quorums_overlap(1) && !ring.sloppy_quorum;
+    let quorums_overlap = |ring: &RingSection| {
+        !ring.n_per_region
+            && ring.quorums_overlap(run.blueprint().directory.region_count())
+            && !ring.sloppy_quorum
+    };
     match read.served_by {
         _ if run.recorder().is_behind(read.key) => false,
         ServedBy::Cache | ServedBy::Replica | ServedBy::Index | ServedBy::Service => false,

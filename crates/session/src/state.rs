@@ -97,17 +97,9 @@ impl State {
         true
     }
 
-    /// Whether a fault selects at least one existing node, or is an operator command that some node can
-    /// execute.
+    /// Whether any design has what a fault is aimed at.
     pub fn has_target(&self, fault: &FaultSpec) -> bool {
-        let mut directories = self.clusters.iter().map(|cluster| &cluster.blueprint().directory);
-        directories.any(|directory| {
-            if fault.selectors().is_empty() {
-                !directory.is_order_to_nobody(fault)
-            } else {
-                !directory.acts_on(fault).is_empty()
-            }
-        })
+        self.clusters.iter().any(|cluster| cluster.blueprint().directory.has_target(fault))
     }
 
     fn do_act(&mut self, act: Act, script: &FaultSchedule) {

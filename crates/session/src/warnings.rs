@@ -73,6 +73,20 @@ pub fn warnings(session: &Session) -> Vec<String> {
         if matches!(fault, FaultSpec::Poison { .. }) && designs.all(has_only_captured_events) {
             warnings.push(text!("said.useless_fault.poison", fault = fault.describe()));
         }
+        let designs = || session.clusters().iter().map(|run| &run.blueprint().design);
+        let parts = BTreeSet::from_iter(designs().flat_map(|design| &design.parts).map(|part| &part.key));
+        let named = fault.selectors().into_iter().flat_map(|selector| &selector.parts);
+        for name in named.filter(|name| !parts.contains(name)) {
+            let unknown = UnknownName::new("part", name, parts.iter().copied().cloned().collect());
+            warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
+        }
+        let shards = designs().flat_map(Design::databases).map(|(_, sql)| sql.shard_count_in_all()).max();
+        if let Some((shard, shards)) =
+            fault.shard().zip(shards).filter(|(shard, all)| u32::from(*shard) > *all)
+        {
+            let unknown = text!("said.unknown_shard", shard, shards);
+            warnings.push(text!("said.unknown_node", fault = fault.describe(), unknown));
+        }
         let named = fault.selectors().into_iter().flat_map(|selector| &selector.nodes);
         for name in named.filter(|name| !known.contains(name)) {
             let mut unknown = UnknownName::new("node", name, servers.iter().copied().cloned().collect());

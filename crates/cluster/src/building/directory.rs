@@ -3,7 +3,7 @@
 use super::faults::faults_of;
 use crate::message::Control;
 use faultline_describe::faults::Fault;
-use faultline_engine::fault::GROUP_NONE;
+use faultline_engine::fault::{GROUP_NONE, Reach};
 use faultline_engine::{FaultKind, NodeId, NodeSet, SimDuration};
 use faultline_ring::ring_status::RingAdmin;
 use faultline_scenario::design::{Content, Design};
@@ -58,6 +58,10 @@ impl Directory {
             regions: scenario.regions.clone(),
             seats: slots,
         }
+    }
+
+    pub fn region_count(&self) -> usize {
+        self.regions.len().max(1)
     }
 
     /// Finds a node by its name.
@@ -117,6 +121,25 @@ impl Directory {
     pub fn is_order_to_nobody(&self, fault: &FaultSpec) -> bool {
         matches!(self.resolve(fault), FaultKind::Control { nodes, begin, .. } if nodes.iter().next().is_none()
             && (matches!(begin, Control::Admin(_)) || matches!(fault, FaultSpec::RemoveVoter { .. })))
+    }
+
+    /// Whether this cluster has all that a fault needs to take effect: its nodes, both sides of a network fault, its
+    /// shard, or a node that can execute it.
+    pub fn has_target(&self, fault: &FaultSpec) -> bool {
+        let has_shard = |shard: u16| {
+            self.seats.iter().any(|slot| {
+                matches!(slot.post, NodeRole::Mysql { shard: own, .. } if own == u32::from(shard))
+                    && fault.database().is_none_or(|key| key == self.parts[usize::from(slot.part)])
+            })
+        };
+        fault.shard().is_none_or(has_shard)
+            && match self.resolve(fault).reach() {
+                Reach::Nodes(nodes) => !nodes.is_empty(),
+                Reach::Way { from, to } => !from.is_empty() && !to.is_empty(),
+                Reach::Groups(groups) => {
+                    BTreeSet::from_iter(groups.iter().filter(|group| **group != GROUP_NONE)).len() > 1
+                }
+            }
     }
 
     /// Restricts a command to the nodes of one part, or to none.

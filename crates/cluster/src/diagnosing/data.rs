@@ -57,6 +57,8 @@ impl Diagnosis<'_> {
             .by(fault);
         }
         let mechanism = match (done.served_by, ring) {
+            // No copy can have a write that has not reached the store.
+            _ if is_deferred && sample.is_write_waiting => Mechanism::DeferredWrite,
             (ServedBy::Cache, _)
                 if !design.is_store(view.part_of(node)) || self.database_of(node).is_some() =>
             {
@@ -64,7 +66,11 @@ impl Diagnosis<'_> {
             }
             (ServedBy::Replica, _) => Mechanism::ReplicationLag,
             _ if is_deferred => Mechanism::DeferredWrite,
-            (_, Some(ring)) if ring.n_per_region || !ring.quorums_overlap(1) => Mechanism::WeakQuorum,
+            (_, Some(ring))
+                if ring.n_per_region || !ring.quorums_overlap(view.blueprint.directory.region_count()) =>
+            {
+                Mechanism::WeakQuorum
+            }
             (_, Some(ring)) if ring.sloppy_quorum => Mechanism::SloppyQuorum,
             _ if is_deposed => Mechanism::SplitBrain,
             (ServedBy::Primary, _) if view.blueprint.records.has_replicated() => Mechanism::ReplicationLag,

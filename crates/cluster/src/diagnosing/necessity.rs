@@ -192,7 +192,7 @@ impl<'a> Judge<'a> {
             cause.mechanism != Mechanism::Errors
                 && fault.began <= cause.last
                 && !fault.is_relief()
-                && !fault.has_no_target()
+                && fault.has_target
                 && seen.explanation_by(*index).is_none()
         };
         let mut faults = Vec::from_iter((0..self.trial.faults.len()).rev().filter(is_candidate));

@@ -124,11 +124,11 @@ impl Diagnosis<'_> {
             return false;
         };
         let stopped = self.stopped_among(nodes, window) as u32;
-        let is_strict = !ring.sloppy_quorum && ring.read_level.or(ring.write_level).is_none();
+        let Some((r, w)) = ring.quorums(self.view.blueprint.directory.region_count()) else { return false };
         let left = ring.nodes.saturating_sub(stopped);
-        is_strict
+        !ring.sloppy_quorum
             && left > 0
-            && (left < ring.r.min(ring.w) || is_at_coordinator && stopped + ring.r.max(ring.w) > ring.n)
+            && (left < r.min(w) || is_at_coordinator && stopped + r.max(w) > ring.n)
     }
 
     /// Identifies why the loss of a database server was not masked. `servers` are the servers of its shard.

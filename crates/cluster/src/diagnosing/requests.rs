@@ -410,6 +410,13 @@ impl Diagnosis<'_> {
             Some(Error::Overloaded) if self.view.node(node).refusal(self.view.now()).is_some() => {
                 Trouble::NoRoom
             }
+            // These refuse requests above their limit of concurrent ones, however idle their cores are.
+            Some(Error::Overloaded)
+                if matches!(self.kind_of(node), Kind::Ring | Kind::Service)
+                    && self.history.recently_saturated(node, window).is_none() =>
+            {
+                Trouble::NoRoom
+            }
             Some(Error::Overloaded) => Trouble::Full,
             Some(error @ (Error::ConnectionRefused | Error::ConnectionReset | Error::ClientBusy)) => {
                 return Finding::new(Mechanism::Refusal(error), node, Trouble::Refuses(error));

@@ -33,6 +33,8 @@ pub(crate) struct Sample {
     pub at: SimTime,
     /// For a stale read: when the write that it missed was sent, and for how long that had been acknowledged.
     pub missed: Option<(SimTime, SimDuration)>,
+    /// For a stale read: whether the write that it missed was still on its way to the store.
+    pub is_write_waiting: bool,
 }
 
 /// Returns a request's place in the order in which requests are sampled. It does not depend on the outcome, so the
@@ -137,7 +139,7 @@ impl Harm {
 
     #[inline]
     pub(super) fn request_ended(&mut self, client: NodeId, done: &Completed, at: SimTime, data: &Kinds) {
-        let sample = || Sample { client, done: *done, at, missed: None };
+        let sample = || Sample { client, done: *done, at, missed: None, is_write_waiting: false };
         if done.outcome.is_failure() {
             self.series.add(at, Measure::Failures(data.of(done.key)), 1.0);
             self.failed.offer(sample());

@@ -11,6 +11,8 @@ use faultline_scenario::fault::FaultSpec;
 #[derive(Clone)]
 pub struct InjectedFault {
     pub spec: FaultSpec,
+    /// Whether the design has what the fault is aimed at.
+    pub has_target: bool,
     pub began: SimTime,
     /// When the fault was lifted, or its operation ended. `None` while it lasts.
     pub ended: Option<SimTime>,
@@ -28,6 +30,7 @@ impl InjectedFault {
     /// Describes a fault that is about to begin. Its caller sets the id.
     pub(super) fn new(view: ClusterView, spec: &FaultSpec, p99_before_ms: f64) -> InjectedFault {
         InjectedFault {
+            has_target: view.blueprint.directory.has_target(spec),
             spec: spec.clone(),
             began: view.now(),
             ended: None,
@@ -42,15 +45,6 @@ impl InjectedFault {
     /// Whether the fault is an operator's procedure, which ends by itself, and so at another time in each design.
     pub fn is_operation(&self) -> bool {
         self.spec.operation().is_some() || matches!(self.spec, FaultSpec::Switchover { .. })
-    }
-
-    /// Whether the design has none of the nodes that the fault is aimed at.
-    pub fn has_no_target(&self) -> bool {
-        match self.kind.reach() {
-            Reach::Nodes(nodes) => nodes.is_empty(),
-            Reach::Way { from, to } => from.is_empty() || to.is_empty(),
-            Reach::Groups(_) => false,
-        }
     }
 
     /// Whether the fault adds to the users' load, or concentrates it.

@@ -474,8 +474,12 @@ impl Watcher {
             (Some(finding), None) => {
                 if let Finding::StaleRead(stale) = finding {
                     let missed = Some((stale.missed.invoked, stale.age));
+                    let is_write_waiting = self
+                        .writes
+                        .as_deref()
+                        .is_some_and(|writes| writes.ledger.is_waiting(done.key, stale.missed.operation.0));
                     self.harm.read_was_stale(
-                        Sample { client, done, at: now, missed },
+                        Sample { client, done, at: now, missed, is_write_waiting },
                         &self.blueprint.traffic.data,
                     );
                 }

@@ -179,7 +179,7 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
         let effects = effects::describe(names, &own, &causes, &wrong);
         let effect = if !effects.is_empty() {
             Vec::from_iter(effects.iter().map(|effect| effect.sentence.as_str())).join(" ")
-        } else if faults.is_some_and(|faults| faults.iter().all(|fault| fault.has_no_target())) {
+        } else if faults.is_some_and(|faults| faults.iter().all(|fault| !fault.has_target)) {
             text!("explanation.no-target").to_string()
         } else if let Some(time) = faults.and_then(|faults| old_names_shown(run, faults)) {
             text!("explanation.effect.old-name", time)

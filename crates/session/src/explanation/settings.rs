@@ -4,17 +4,31 @@ use faultline_cluster::causes::{Cause, Mechanism};
 use faultline_cluster::run::ClusterRun;
 use faultline_ledger::loss::LossCause;
 use faultline_scenario::design::Content;
+use faultline_scenario::kind::Kind;
 use faultline_scenario::schema::{Redelivery, SyncPolicy};
+use faultline_workload::operation::Cause as Error;
 
-/// Returns the setting that determined a cause's outcome, as `<part key>.<setting path>`. Returns `None` if
+/// Returns the setting that determined a cause's outcome, as `<part key>.<setting path>` or `workload.<setting>`. Returns `None` if
 /// no single setting did.
 pub(super) fn deciding(run: &ClusterRun, cause: &Cause) -> Option<String> {
     use Mechanism::*;
     // For these mechanisms, the setting belongs to the caller.
     let is_of_peer = matches!(cause.mechanism, CacheTimeout | NoHealthCheck);
     let node = if is_of_peer { cause.peer? } else { cause.root.node };
-    let part = &run.blueprint().design.parts[run.part_of(node)];
+    let design = &run.blueprint().design;
+    let part = &design.parts[run.part_of(node)];
+    let calls_database =
+        || design.called_by(run.part_of(node)).any(|wire| design.kind_of(wire.to) == Kind::Database);
     let path = match (cause.mechanism, &part.content) {
+        (Refusal(Error::ClientBusy), _) => return Some("workload.in_flight_max".to_string()),
+        (PoolExhaustion, Content::Database(_)) => "connections.max",
+        // Threads that wait for a connection to a database are held up by the smaller limit.
+        (PoolExhaustion, Content::Service(service))
+            if service.pool_size < service.in_flight_max && calls_database() =>
+        {
+            "pool_size"
+        }
+        (PoolExhaustion, Content::Service(_) | Content::Ring(_)) => "in_flight_max",
         (FailoverCooldown, _) => "failover.block_ms",
         (NoFailover, _) => "config_nodes",
         (SynchronousReplica, _) => "replication",

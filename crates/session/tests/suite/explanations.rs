@@ -401,7 +401,7 @@ fn an_explanation_without_harm_says_if_no_row_was_checked() {
 fn a_fault_on_nodes_that_a_design_lacks_is_not_told_as_survived() {
     let session = bundled("clock-skew");
     let [database, ring] = [0, 1].map(|design| explanations(&session, design).remove(0).effect);
-    assert_eq!(database, "The fault is aimed at nodes that this design does not have.");
+    assert_eq!(database, "The fault hit nothing: this design does not have what it is aimed at.");
     assert!(ring.contains("lost"), "{ring}");
 }
 
