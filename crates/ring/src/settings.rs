@@ -124,6 +124,8 @@ pub struct RingSettings {
     /// Zone and data centre of each node.
     pub zones: Vec<u8>,
     pub data_centres: Vec<u8>,
+    /// Whether a joining node streams its ranges before it serves them.
+    pub auto_bootstrap: bool,
     pub read_repair: ReadRepair,
     pub commit_log_sync: CommitLogSync,
     /// Settings of the log-structured store, or `None` to keep all rows in memory.

@@ -145,21 +145,7 @@ pub fn effort(session: &Session, run: &ClusterRun) -> Effort {
             }
             // Faults of the network and of users need no operator. Restores, switchovers and rebuilds are
             // counted where they run.
-            FaultSpec::Partition { .. }
-            | FaultSpec::OneWayCut { .. }
-            | FaultSpec::Loss { .. }
-            | FaultSpec::Delay { .. }
-            | FaultSpec::Duplication { .. }
-            | FaultSpec::LoadSpike { .. }
-            | FaultSpec::HotKey { .. }
-            | FaultSpec::Poison { .. }
-            | FaultSpec::Rename { .. }
-            | FaultSpec::ElectionTimeout { .. }
-            | FaultSpec::RemoveVoter { .. }
-            | FaultSpec::Switchover { .. }
-            | FaultSpec::Rebuild { .. }
-            | FaultSpec::LongTransaction { .. }
-            | FaultSpec::Restore { .. } => None,
+            _ => None,
         };
         if let Some((incident, times)) = work {
             incidents.count(incident, times);

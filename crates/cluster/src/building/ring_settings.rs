@@ -118,6 +118,7 @@ pub(super) fn ring_settings(plan: &Plan, part: usize, ring: &RingSection, keys: 
         gc_grace: SimDuration::from_ms_f64(ring.gc_grace_ms),
         zones: members.iter().map(|(_, _, zone)| *zone).collect(),
         data_centres,
+        auto_bootstrap: ring.auto_bootstrap,
         read_repair: ring.read_repair,
         commit_log_sync: match ring.commit_log_sync {
             SyncPolicy::EveryWrite => CommitLogSync::EveryWrite,

@@ -377,10 +377,7 @@ fn role(plan: &Plan, (node, slot): (NodeId, NodeSlot), setups: &[Setup]) -> Role
             Role::Client(Box::new(Client::new(Rc::clone(settings), generator, plan.seed, (&name, region))))
         }
         (NodeRole::RingNode(number), Setup::Ring(settings)) => {
-            let ring = plan.design.ring_at(usize::from(slot.part));
-            let auto_bootstrap = ring.is_none_or(|ring| ring.auto_bootstrap);
-            let node = RingNode::new(Rc::clone(settings), number as u16 - 1);
-            Role::Ring(Box::new(node.with_auto_bootstrap(auto_bootstrap)))
+            Role::Ring(Box::new(RingNode::new(Rc::clone(settings), number as u16 - 1)))
         }
         (NodeRole::Connector, _) => callers::connector(plan, (node, slot), setups),
         (role, Setup::Database(settings)) => sql_role(role, Rc::clone(settings)),

@@ -50,8 +50,6 @@ struct Session {
 /// A node's incoming and outgoing streams during a ring change.
 #[derive(Clone, Default)]
 pub(super) struct Streaming {
-    /// Whether this node joins without streaming.
-    skips_bootstrap: bool,
     /// The id of the ring change for which this node receives rows, or zero if there is none.
     change: u64,
     /// The replicas whose ranges this node takes over.
@@ -92,13 +90,6 @@ impl Streaming {
 }
 
 impl RingNode {
-    /// Sets whether this node streams its ranges when it joins, which it does by default.
-    #[must_use]
-    pub fn with_auto_bootstrap(mut self, auto_bootstrap: bool) -> RingNode {
-        self.streaming.skips_bootstrap = !auto_bootstrap;
-        self
-    }
-
     /// Returns the progress of incoming streaming, from 0 to 1, or `None` if the node is not receiving
     /// ranges.
     pub fn streamed(&self) -> Option<f64> {
@@ -128,7 +119,7 @@ impl RingNode {
             (self.streaming.received, self.streaming.is_stored) = (0, false);
             let mut taken_from: Vec<u16> = Vec::new();
             let is_skipped =
-                self.streaming.skips_bootstrap && self.place(self.index).under_way() == Some(Move::Join);
+                !self.settings.auto_bootstrap && self.place(self.index).under_way() == Some(Move::Join);
             for key in 0..self.settings.keys.len() as KeyId {
                 if !is_skipped
                     && let Some(of) = view.taken_from(self.settings.keys.token(key), self.index)

@@ -60,24 +60,7 @@ fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
         known.check_database(&at("database"), database)?;
     }
     match fault {
-        FaultSpec::Crash { nodes, .. }
-        | FaultSpec::Kill { nodes }
-        | FaultSpec::Restart { nodes }
-        | FaultSpec::Pause { nodes }
-        | FaultSpec::SlowMachine { nodes, .. }
-        | FaultSpec::SlowDisk { nodes, .. }
-        | FaultSpec::Errors { nodes, .. }
-        | FaultSpec::ClockDrift { nodes, .. }
-        | FaultSpec::ElectionTimeout { nodes }
-        | FaultSpec::ClockSkew { nodes, .. } => known.check(&at("nodes"), nodes),
         FaultSpec::Partition { groups } => known.check_groups(&at("groups"), groups),
-        FaultSpec::OneWayCut { from, to }
-        | FaultSpec::Loss { from, to, .. }
-        | FaultSpec::Duplication { from, to, .. }
-        | FaultSpec::Delay { from, to, .. } => {
-            known.check(&at("from"), from)?;
-            known.check(&at("to"), to)
-        }
         FaultSpec::Poison { .. } if known.is_drawn() => Ok(()),
         FaultSpec::Poison { .. }
         | FaultSpec::CountingBug { .. }
@@ -89,13 +72,6 @@ fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
             known.check_counting(path)?;
             known.check_workers(&at("workers"), *workers)
         }
-        FaultSpec::LoadSpike { .. }
-        | FaultSpec::HotKey { .. }
-        | FaultSpec::SchemaChange { .. }
-        | FaultSpec::Switchover { .. }
-        | FaultSpec::Rebuild { .. }
-        | FaultSpec::LongTransaction { .. }
-        | FaultSpec::Restore { .. } => Ok(()),
         FaultSpec::Split { at: place, .. } => {
             let is_name = super::sharded_sql::range_end(&at("at"), place);
             if hash_point(&place.to_ascii_lowercase()).is_some() { Ok(()) } else { is_name.map(|_| ()) }
@@ -123,6 +99,11 @@ fn fault(known: &FaultTargets, path: &str, fault: &FaultSpec) -> Checked {
             }
             Ok(())
         }
+        _ => match fault.selectors()[..] {
+            [nodes] => known.check(&at("nodes"), nodes),
+            [from, to] => known.check(&at("from"), from).and_then(|()| known.check(&at("to"), to)),
+            _ => Ok(()),
+        },
     }
 }
 
