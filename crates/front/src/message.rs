@@ -92,10 +92,13 @@ pub enum FrontMessage {
         last: NodeId,
         serving: u16,
     },
-    /// Memory store to its callers: the sender is now the primary of `pair`. If both nodes are the same, the sender is a
-    /// load balancer that serves that node's address.
+    /// Memory store to its callers: the sender is now the primary of `pair`.
     Primary {
         pair: (NodeId, NodeId),
+    },
+    /// Load balancer to its peers and callers: the sender serves the address of `owner`.
+    AddressClaimed {
+        owner: NodeId,
     },
     /// Worker to cache: asks whether the event with this ID was already processed.
     HasSeen {
@@ -123,14 +126,10 @@ pub const CLASS_FEED: u8 = 54;
 
 impl FrontMessage {
     pub fn transport(&self) -> Transport {
-        if self.claimed_address().is_some() { Transport::Datagram } else { Transport::Pooled }
-    }
-
-    /// Returns the node whose address the sender serves, if this is a load balancer's advertisement or announcement.
-    pub fn claimed_address(&self) -> Option<NodeId> {
-        match *self {
-            FrontMessage::Primary { pair: (first, last) } if first == last => Some(first),
-            _ => None,
+        if matches!(self, FrontMessage::AddressClaimed { .. }) {
+            Transport::Datagram
+        } else {
+            Transport::Pooled
         }
     }
 
@@ -153,6 +152,7 @@ impl FrontMessage {
             | PollCpu
             | PolledCpu { .. }
             | Scaled { .. }
+            | AddressClaimed { .. }
             | Primary { .. } => CLASS_CHECK,
         }
     }

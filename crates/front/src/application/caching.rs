@@ -119,6 +119,7 @@ impl Application {
                 }
             }
             FrontMessage::Primary { pair } => self.on_arranged(from, pair),
+            FrontMessage::AddressClaimed { owner } => self.on_arranged(from, (owner, owner)),
             FrontMessage::Counted { ticket, is_allowed } => {
                 let arrival = self.gate.as_mut().and_then(|gate| gate.on_counted(ticket, is_allowed, ctx));
                 arrival.into_iter().for_each(|arrival| self.take(arrival, ctx));

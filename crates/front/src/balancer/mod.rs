@@ -203,7 +203,7 @@ impl Balancer {
                 let arrival = self.gate.as_mut().and_then(|gate| gate.on_counted(ticket, is_allowed, ctx));
                 arrival.into_iter().for_each(|arrival| self.take(arrival, ctx));
             }
-            FrontMessage::Primary { pair: (owner, _) } => {
+            FrontMessage::AddressClaimed { owner } => {
                 self.takeover.iter_mut().for_each(|takeover| takeover.on_advertisement(from, owner, ctx));
             }
             FrontMessage::Scaled { first, last, serving } => {

@@ -6,7 +6,7 @@
 //! higher priority preempts the master (section 6.4).
 //!
 //! An address is named by its owner's node id. Advertisements and announcements are the same datagram:
-//! [`FrontMessage::Primary`] for a range of that one node.
+//! [`FrontMessage::AddressClaimed`].
 
 use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
@@ -136,7 +136,7 @@ impl Takeover {
         let (owner, own) = (self.nodes[address], self.nodes[self.own]);
         let callers = if announces { &self.callers[..] } else { &[] };
         for node in self.nodes.iter().filter(|node| **node != own).chain(callers) {
-            ctx.send(*node, FrontMessage::Primary { pair: (owner, owner) });
+            ctx.send(*node, FrontMessage::AddressClaimed { owner });
         }
     }
 }

@@ -17,7 +17,8 @@ impl DescribeMessage for FrontMessage {
         match self {
             FrontMessage::Check { .. } | FrontMessage::Connect { .. } => Some(Label::Ping),
             FrontMessage::Healthy { .. } => Some(Label::Alive),
-            _ => self.claimed_address().map(|_| Label::Alive),
+            FrontMessage::AddressClaimed { .. } => Some(Label::Alive),
+            _ => None,
         }
     }
 

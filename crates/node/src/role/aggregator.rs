@@ -24,6 +24,9 @@ pub(super) fn on_message(node: &mut Aggregator, from: NodeId, message: Message, 
         Message::Sql(SqlMessage::Greeting { ticket }) => ctx.send(from, SqlMessage::Login { ticket }),
         Message::Front(FrontMessage::Done { id }) => node.writer.on_invalidated(from, id, ctx),
         Message::Front(FrontMessage::Primary { pair }) => node.writer.on_arranged(from, pair),
+        Message::Front(FrontMessage::AddressClaimed { owner }) => {
+            node.writer.on_arranged(from, (owner, owner))
+        }
         Message::Reset | Message::Feed(FeedMessage::Closed) => node.on_disconnected(from, ctx),
         Message::Refused(refused) => match &*refused {
             Message::Request(request) => node.writer.on_refused(from, request, ctx),

@@ -142,10 +142,13 @@ fn on_front_message(role: &mut Role, from: NodeId, message: FrontMessage, ctx: &
             consumer.on_seen(from, id, is_seen, ctx)
         }
         (Role::Consumer(consumer), FrontMessage::Primary { pair }) => consumer.on_arranged(from, pair),
-        (Role::Client(client), message) if let Some(owner) = message.claimed_address() => {
+        (Role::Consumer(consumer), FrontMessage::AddressClaimed { owner }) => {
+            consumer.on_arranged(from, (owner, owner))
+        }
+        (Role::Client(client), FrontMessage::AddressClaimed { owner }) => {
             client.on_arranged(from, (owner, owner));
         }
-        (Role::Edge(edge), message) if let Some(owner) = message.claimed_address() => {
+        (Role::Edge(edge), FrontMessage::AddressClaimed { owner }) => {
             edge.on_address_claimed(from, owner);
         }
         _ => {}
