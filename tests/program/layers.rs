@@ -28,19 +28,11 @@ fn built_from(name: &str) -> BTreeSet<String> {
 
 /// The Rust files in a folder and below it, each with its code without comment lines.
 fn sources(folder: &Path) -> Vec<(PathBuf, String)> {
-    let paths = fs::read_dir(folder).expect("the folder exists").map(|entry| entry.unwrap().path());
-    let read = |path: PathBuf| {
-        if path.is_dir() {
-            return sources(&path);
-        }
-        let text = fs::read_to_string(&path).expect("a source file is text");
-        let code: Vec<&str> = text.lines().filter(|line| !line.trim_start().starts_with("//")).collect();
-        vec![(path, code.join("\n"))]
+    let code = |text: &str| {
+        Vec::from_iter(text.lines().filter(|line| !line.trim_start().starts_with("//"))).join("\n")
     };
-    paths
-        .filter(|path| path.is_dir() || path.extension().is_some_and(|it| it == "rs"))
-        .flat_map(read)
-        .collect()
+    let all = crate::checkout::sources(folder.to_str().unwrap());
+    all.into_iter().map(|(path, text)| (path, code(&text))).collect()
 }
 
 #[test]

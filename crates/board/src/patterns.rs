@@ -7,12 +7,13 @@ use super::meanings::Choice;
 use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use serde_json::{Value, json};
+use strum::VariantArray as _;
 
 /// The kind of data that an outbox table holds.
 const OUTBOX: &str = "outbox";
 const READ_REPLICAS: u64 = 2;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum_macros::VariantArray)]
 pub enum Pattern {
     Cache,
     ReadReplicas,
@@ -49,14 +50,7 @@ impl Site {
 }
 
 impl Pattern {
-    pub const ALL: [Pattern; 6] = [
-        Pattern::Cache,
-        Pattern::ReadReplicas,
-        Pattern::Outbox,
-        Pattern::QueueWithWorkers,
-        Pattern::FanOut,
-        Pattern::SearchIndex,
-    ];
+    pub const ALL: [Pattern; Pattern::VARIANTS.len()] = *Pattern::VARIANTS.first_chunk().unwrap();
 
     /// Returns the patterns that can be added to a part.
     pub fn offered(drawing: &Drawing, key: &str) -> Vec<Pattern> {

@@ -3,8 +3,9 @@
 use super::requests::{requests_of, write_requests};
 use faultline_texts::text;
 use serde_json::Value;
+use strum::VariantArray as _;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum_macros::VariantArray)]
 pub enum ReadyMade {
     Transfer,
     BookASeat,
@@ -15,14 +16,7 @@ pub enum ReadyMade {
 }
 
 impl ReadyMade {
-    pub const ALL: [ReadyMade; 6] = [
-        ReadyMade::Transfer,
-        ReadyMade::BookASeat,
-        ReadyMade::TakeFromStock,
-        ReadyMade::StayOnCall,
-        ReadyMade::Pay,
-        ReadyMade::UnderALock,
-    ];
+    pub const ALL: [ReadyMade; ReadyMade::VARIANTS.len()] = *ReadyMade::VARIANTS.first_chunk().unwrap();
 
     pub fn title(self) -> &'static str {
         match self {

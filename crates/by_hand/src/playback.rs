@@ -1,5 +1,6 @@
 //! The result of a script as the page receives it: every scene of every design, ready to draw.
 
+use crate::stores::Stores;
 use serde::{Deserialize, Serialize};
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -32,6 +33,7 @@ pub struct Played {
     pub is_cut_short: bool,
     /// The transaction checkers' findings on the whole script. Names are enclosed in `**`.
     pub findings: Vec<String>,
+    pub stores: Stores,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

@@ -5,6 +5,7 @@ use crate::participants::Participants;
 use crate::playback::{
     Chip, Exchange, Message, MessageState, Playback, Played, Row, RowLock, Scene, ScriptPosition, Shown, Tone,
 };
+use crate::stores::Stores;
 use crate::values::{Subject, label};
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::holdings::{StorageState, Value};
@@ -41,7 +42,10 @@ pub(crate) fn playback_of(session: &Session, is_over: bool) -> Playback {
     let scenario = session.scenario().clone();
     let run = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
     let layout = layout(session);
-    let design = |(number, run)| played(run, Titles::of(&layout, Some(number as u8)));
+    let design = |(number, run)| {
+        let design = played(run, Titles::of(&layout, Some(number as u8)))?;
+        Some(Played { stores: Stores::of(run, &layout.clusters[number], &design), ..design })
+    };
     let mut playback = Playback {
         designs: session.clusters().iter().enumerate().filter_map(design).collect(),
         link: run.encode().unwrap_or_default(),
@@ -81,6 +85,7 @@ pub(crate) fn played(run: &ClusterRun, titles: Titles) -> Option<Played> {
     }
     let (name, order) = (run.name().to_string(), runner.order().to_vec());
     Some(Played {
+        stores: Stores::default(),
         name,
         nodes,
         links,

@@ -2,7 +2,6 @@
 
 use crate::playback::Playback;
 use crate::scenes::playback_of;
-use crate::stores::Stores;
 use faultline_session::run::ScriptPlayer;
 use serde::{Deserialize, Serialize};
 
@@ -21,36 +20,17 @@ pub enum Stage {
     Settled(Playback),
 }
 
-/// A stage with the stores of its designs.
-#[derive(Serialize, Deserialize)]
-pub struct StageWithStores {
-    pub stage: Stage,
-    pub stores: Vec<Stores>,
-}
-
-impl StageWithStores {
+impl Stage {
     /// Runs the next stage of the script that `player` has begun. Returns `None` if it has begun none.
-    pub fn next(player: &mut ScriptPlayer, is_first: bool) -> Option<StageWithStores> {
+    pub fn next(player: &mut ScriptPlayer, is_first: bool) -> Option<Stage> {
         let (session, is_over) = player.advance(EVENTS)?;
         let stage = match (is_first, is_over) {
             (true, true) => Stage::Whole,
             (true, false) => Stage::Results,
-            (false, false) => return Some(StageWithStores { stage: Stage::Settling, stores: Vec::new() }),
+            (false, false) => return Some(Stage::Settling),
             (false, true) => Stage::Settled,
         };
-        let playback = playback_of(session, is_over);
-        Some(StageWithStores { stores: Stores::of(session, &playback), stage: stage(playback) })
-    }
-
-    pub fn to_bytes(&self) -> Vec<u8> {
-        postcard::to_allocvec(self).expect("every stage can be encoded")
-    }
-}
-
-impl Stage {
-    /// Like [`StageWithStores::next`], without the stores.
-    pub fn next(player: &mut ScriptPlayer, is_first: bool) -> Option<Stage> {
-        StageWithStores::next(player, is_first).map(|own| own.stage)
+        Some(stage(playback_of(session, is_over)))
     }
 
     pub fn is_last(&self) -> bool {
@@ -59,9 +39,5 @@ impl Stage {
 
     pub fn to_bytes(&self) -> Vec<u8> {
         postcard::to_allocvec(self).expect("every stage can be encoded")
-    }
-
-    pub fn from_bytes(bytes: &[u8]) -> Option<Stage> {
-        postcard::from_bytes(bytes).ok()
     }
 }

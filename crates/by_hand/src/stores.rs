@@ -2,20 +2,16 @@
 //! tokens, with the script's keys on it, between the nodes of a ring.
 
 use crate::geometry::{Geometry, Rect};
-use crate::playback::{Playback, Played};
-use crate::scenes::{KEYS_SHOWN_MAX, playback_of};
+use crate::playback::Played;
+use crate::scenes::KEYS_SHOWN_MAX;
 use faultline_cluster::run::ClusterRun;
 use faultline_markup::{Element, element};
 use faultline_picture::lettering::{shortened, width_of};
 use faultline_picture::marks::{colour_class, path, polyline, rounded, text_at};
 use faultline_picture::{Ring, TEXT_SIZE, TRACK_WIDTH};
 use faultline_scenario::names::{MYSQL, RING_NODE};
-use faultline_scenario::{Scenario, ScenarioError};
-use faultline_session::Session;
 use faultline_session::following::turns_of;
 use faultline_session::frame::{ClusterLayout, PartLayout};
-use faultline_session::layout::layout;
-use faultline_session::run::ScriptPlayer;
 use faultline_session::titles::capitalised;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
@@ -55,30 +51,8 @@ struct Owner {
     arcs: Vec<(f32, f32)>,
 }
 
-/// Plays a script like [`play`](crate::play), and also returns the stores of each design.
-///
-/// # Errors
-/// If the scenario is not valid, or has no script.
-pub fn play(player: &mut ScriptPlayer, scenario: Scenario) -> Result<(Playback, Vec<Stores>), ScenarioError> {
-    let session = player.play(scenario)?;
-    let playback = playback_of(session, true);
-    let stores = Stores::of(session, &playback);
-    Ok((playback, stores))
-}
-
 impl Stores {
-    /// Returns the stores of each design of a playback.
-    pub(crate) fn of(session: &Session, playback: &Playback) -> Vec<Stores> {
-        let layout = layout(session);
-        let of_design = |design: &Played| {
-            let mut runs = session.clusters().iter().zip(&layout.clusters);
-            let own = runs.find(|(run, _)| run.name() == design.name);
-            own.map(|(run, cluster)| Stores::of_design(run, cluster, design)).unwrap_or_default()
-        };
-        playback.designs.iter().map(of_design).collect()
-    }
-
-    fn of_design(run: &ClusterRun, cluster: &ClusterLayout, design: &Played) -> Stores {
+    pub(crate) fn of(run: &ClusterRun, cluster: &ClusterLayout, design: &Played) -> Stores {
         let (mut stores, blueprint) = (Stores::default(), run.blueprint());
         let shown = |name: &str| design.nodes.iter().position(|node| node.hue.is_none() && node.name == name);
         // The layout is that of the run's end, and would be wrong for the scenes before a join or a split.

@@ -41,12 +41,17 @@ pub const WRITES: usize = 1 << 11;
 pub const CONTEXT: usize = 4;
 
 /// Counts of operations that violated each session guarantee.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Broken {
+    /// Number of reads that missed their own client's write.
     pub read_your_writes: u64,
+    /// Number of reads that returned an older version than an earlier read by the same client.
     pub monotonic_reads: u64,
+    /// Number of writes that were ordered before an earlier write by the same client.
     pub monotonic_writes: u64,
+    /// Number of writes that were ordered before a version which their client had already read.
     pub writes_follow_reads: u64,
+    /// Number of reads that missed a causal dependency of a write which their client had already read.
     pub causal: u64,
 }
 

@@ -13,9 +13,10 @@
 
 use crate::history::Operation;
 use faultline_workload::operation::KeyId;
+use strum::VariantArray as _;
 
 /// The final outcome of a write accepted during a network partition.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, strum_macros::VariantArray)]
 pub enum WriteOutcome {
     Kept,
     Overwritten,
@@ -25,13 +26,8 @@ pub enum WriteOutcome {
 }
 
 impl WriteOutcome {
-    pub const ALL: [WriteOutcome; 5] = [
-        WriteOutcome::Kept,
-        WriteOutcome::Overwritten,
-        WriteOutcome::Displaced,
-        WriteOutcome::Conflicted,
-        WriteOutcome::Lost,
-    ];
+    pub const ALL: [WriteOutcome; WriteOutcome::VARIANTS.len()] =
+        *WriteOutcome::VARIANTS.first_chunk().unwrap();
 }
 
 /// A write accepted during a network partition, with its final outcome.

@@ -60,8 +60,6 @@ pub struct Followed {
 }
 
 impl Followed {
-    const UNKNOWN: Followed = Followed { uncounted: 0, distinct: u32::MAX };
-
     fn lacking(self, taken: u32, count: u64) -> u64 {
         u64::from(taken).saturating_sub(count).max(self.uncounted.into())
     }
@@ -107,14 +105,8 @@ impl ViewCounts {
         self.taken
     }
 
-    /// Compares acknowledged video views with the stored counts, for all time windows begun by `now`. Missing
-    /// views are overdue if their window ended by `due`.
-    pub fn compare(&self, now: SimTime, due: SimTime, counted: impl Fn(KeyId, u32) -> u64) -> Compared {
-        self.compare_followed(now, due, |video, window| (counted(video, window), Followed::UNKNOWN))
-    }
-
-    /// Like [`Self::compare`], but also tracks individual video views, so that duplicates and losses cannot
-    /// cancel out.
+    /// Compares acknowledged video views with the stored counts, for all time windows begun by `now`. Missing views are
+    /// overdue if their window ended by `due`. Individual views are tracked, so that duplicates and losses cannot cancel out.
     pub fn compare_followed(
         &self,
         now: SimTime,

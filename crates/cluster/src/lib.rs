@@ -18,7 +18,7 @@ pub mod run;
 pub mod script;
 
 pub use building::{blueprint, directory, records, world};
-pub use diagnosing::{blame, lock_waits};
+pub use diagnosing::blame;
 pub use faultline_node::placement;
 pub use faultline_node::{message, role};
 pub use measuring::bill;

@@ -27,7 +27,7 @@ use crate::measuring::membership;
 use crate::measuring::meter::Meter;
 use crate::measuring::recorder_setup::recorder;
 use crate::measuring::simulation::Simulation;
-use crate::measuring::tap::{OpenTap, Tap, Wanted};
+use crate::measuring::tap::{Tap, Wanted};
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::utilization::Utilization;
 use crate::measuring::watcher::Notable;
@@ -207,7 +207,7 @@ impl ClusterRun {
         if let (Wanted::Writes, Some(writes)) = (&wanted, &mut self.simulation.watcher.writes) {
             writes.ledger.begin_listing();
         }
-        self.simulation.tap = Some(OpenTap::new(wanted));
+        self.simulation.tap = Some(Box::new(Tap::new(wanted)));
     }
 
     /// Returns the node that accepted a write after a capture of [`Wanted::Writes`] began: the first that stored
@@ -218,7 +218,9 @@ impl ClusterRun {
 
     /// Ends the capture, and returns it.
     pub fn end_tap(&mut self) -> Option<Tap> {
-        Some(self.simulation.tap.take()?.close(self.world()))
+        let mut tap = self.simulation.tap.take()?;
+        tap.close(self.world());
+        Some(*tap)
     }
 
     /// Starts to trace a request that has not been sent yet, or else to list the requests that end.

@@ -71,11 +71,6 @@ pub trait Describe {
         false
     }
 
-    /// Returns whether this queue has delivered a message that was not acknowledged in time.
-    fn has_expired_deliveries(&self) -> bool {
-        false
-    }
-
     /// Returns what the ring change or range move that this node drives or receives rows of is waiting for, if anything.
     fn operation_wait(&self, _time: Time) -> Option<Wait> {
         None

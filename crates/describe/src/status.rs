@@ -90,14 +90,14 @@ pub struct Gauges {
     /// Number of messages and of dead letters in a message queue.
     pub messages: Option<usize>,
     pub dead_letters: Option<u64>,
+    /// Number of deliveries of a queue that were not acknowledged in time.
+    pub expired_deliveries: Option<u64>,
     /// Number of partitions in a broker's log, excluding internal ones.
     pub log_partitions: Option<u16>,
     /// Number of processes that an autoscaler is running.
     pub processes: Option<usize>,
     /// The time at which an autoscaler last stopped a process for lack of load.
     pub scaled_in_at: Option<SimTime>,
-    /// The time at which a service last returned an error injected by the `errors` fault.
-    pub erred_at: Option<SimTime>,
 }
 
 /// Metrics read from the disk of a node that is down.

@@ -14,10 +14,6 @@ pub(crate) struct Clock {
 impl Clock {
     pub const TRUE: Clock = Clock { rate: 1.0, since: SimTime::ZERO, showed: SimTime::ZERO };
 
-    pub fn rate(&self) -> f64 {
-        self.rate
-    }
-
     /// Returns the nanoseconds the clock has gained since its last rate change; negative if it runs slow.
     #[inline]
     pub fn gained_ns(&self, now: SimTime) -> i64 {

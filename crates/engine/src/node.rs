@@ -141,19 +141,9 @@ impl<P: Process> Body<P> {
         self.disk_slow_factor
     }
 
-    /// Returns the offset of the node's wall clock from true time, in nanoseconds, excluding drift.
-    pub fn clock_offset_ns(&self) -> i64 {
-        self.clock_offset_ns
-    }
-
     /// Returns the reading of [`Context::clock`](crate::Context::clock) at the true time `now`.
     pub fn clock(&self, now: SimTime) -> SimTime {
         self.clock.read(now)
-    }
-
-    /// Returns the rate of the node's clock, in clock seconds per true second.
-    pub fn clock_rate(&self) -> f64 {
-        self.clock.rate()
     }
 
     /// Returns the total wall clock error (offset plus drift) at the true time `now`, in nanoseconds.

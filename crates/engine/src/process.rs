@@ -336,11 +336,6 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.queue.push(self.kernel.now, Event::PowerOff { node, off_for });
     }
 
-    /// Returns the number of jobs waiting for a core of this machine.
-    pub fn queue_len(&self) -> usize {
-        self.body.machine.queue_len()
-    }
-
     /// Emits an output to the run's observers.
     #[inline]
     pub fn output(&mut self, output: impl Into<P::Output>) {
@@ -365,3 +360,13 @@ impl<'a, P: Process> Context<'a, P> {
 
 /// The wall clock reading at the start of a run: 2^52 ns (52 days), so that a skew of days stays positive.
 pub const LOCAL_EPOCH_NS: i64 = 1 << 52;
+
+/// Names a set of bounds, such as what a protocol needs of the [`Process`] that hosts it.
+#[macro_export]
+macro_rules! trait_alias {
+    ($(#[$doc:meta])* pub trait $name:ident = $($bounds:tt)+) => {
+        $(#[$doc])*
+        pub trait $name: $($bounds)+ {}
+        impl<P: $($bounds)+> $name for P {}
+    };
+}

@@ -65,9 +65,4 @@ impl Trace {
     pub fn hash(&self) -> u64 {
         self.hash
     }
-
-    /// Returns the number of events folded into the trace hash.
-    pub fn entries(&self) -> u64 {
-        self.entries
-    }
 }

@@ -81,11 +81,6 @@ impl Broker {
         &self.settings
     }
 
-    /// Returns this broker's index in the broker list.
-    pub fn index(&self) -> usize {
-        self.index
-    }
-
     /// Returns this broker's replica of a partition, if it hosts one.
     pub fn replica(&self, partition: u16) -> Option<&Replica> {
         self.replicas.get(usize::from(partition))?.as_ref()

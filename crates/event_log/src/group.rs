@@ -128,12 +128,6 @@ impl Coordinator {
         staying.map(|(node, _)| NodeId(*node as u16)).collect()
     }
 
-    /// Returns a partition's current owner and generation, as known to the coordinator.
-    pub fn holder(&self, partition: u16) -> Option<(NodeId, u64)> {
-        let place = self.places.get(usize::from(partition))?;
-        place.holder.map(|holder| (holder, place.generation))
-    }
-
     fn number(&mut self) -> u64 {
         self.counter += 1;
         u64::from(self.term) << 32 | u64::from(self.counter)

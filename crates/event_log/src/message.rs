@@ -270,24 +270,13 @@ impl LogEvent {
     }
 }
 
-/// A process that can contain a broker, a producer or a consumer.
-pub trait LogHost:
-    Process<
+faultline_engine::trait_alias! {
+    /// A process that can contain a broker, a producer or a consumer.
+    pub trait LogHost = Process<
         Message: From<LogMessage>,
         Timer: From<LogTimer>,
         Token: From<LogToken>,
         Output: From<LogEvent>,
         Disk: DiskImage<Record: From<LogRecord>>,
     >
-{
-}
-impl<P> LogHost for P where
-    P: Process<
-            Message: From<LogMessage>,
-            Timer: From<LogTimer>,
-            Token: From<LogToken>,
-            Output: From<LogEvent>,
-            Disk: DiskImage<Record: From<LogRecord>>,
-        >
-{
 }

@@ -131,10 +131,6 @@ impl MemoryStore {
         self.rows.get(&key).copied().filter(|cell| !has_expired(cell)).unwrap_or_default()
     }
 
-    pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
-        self.settings.service.sample(stream)
-    }
-
     /// Loads an initial row, if this node's shard holds its key.
     pub fn load<P: FrontHost>(&mut self, key: KeyId, number: Number, ctx: &mut Context<P>) {
         let cell = Cell { content: Versioned::initial(number), ..Cell::default() };
@@ -145,20 +141,6 @@ impl MemoryStore {
         if self.settings.persistence.is_some() {
             ctx.disk_preload(JournalRecord::Row(key, cell));
         }
-    }
-
-    pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
-        self.rows.clone_from(&journal.rows);
-        let is_first = self.pair.is_none_or(|(first, _)| first == ctx.id());
-        (self.is_primary, self.epoch) = journal.role.unwrap_or((is_first, 0));
-        // A restarted primary begins its offsets at the present time. That stands for a new replication ID, and forces a full resync.
-        self.sent = if ctx.is_first_start() { Some(0) } else { self.is_primary.then_some(ctx.monotonic().0) };
-        (self.pinged_at, self.ticked_at) = (ctx.monotonic(), ctx.monotonic());
-        if let Some(replica) = self.peer(ctx.id()).filter(|_| self.is_primary && !ctx.is_first_start()) {
-            ctx.send(replica, FeedMessage::Beat { epoch: self.epoch, sent: self.sent.unwrap_or(0) });
-        }
-        self.report_leading(ctx);
-        ctx.set_timer(TICK, FrontTimer::Tick);
     }
 
     /// Returns the node's shard ID, which is the node ID of the shard's initial primary.
@@ -182,7 +164,69 @@ impl MemoryStore {
         self.pair.map(|(first, second)| if first == own { second } else { first })
     }
 
-    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+    fn keep<P: FrontHost>(&mut self, key: KeyId, cell: Cell, ctx: &mut Context<P>) {
+        self.rows.insert(key, cell);
+        if self.settings.persistence.is_some() {
+            ctx.disk_append(JournalRecord::Row(key, cell));
+        }
+    }
+}
+
+impl MemoryStore {
+    /// Takes the next step towards a failover, if one is due. The primary's heartbeats stand in for its
+    /// replies to pings.
+    fn watch_primary<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+        let (now, settings) = (ctx.monotonic(), Rc::clone(&self.settings));
+        if now.since(self.pinged_at) >= PING {
+            self.pinged_at = now;
+            self.suspect_primary(now);
+        }
+        if let Watch::Silent(since) = self.watch
+            && now.since(since) >= settings.failover
+        {
+            self.announce_at = since + settings.failover + settings.promotion;
+            // Two nodes that take over at the same instant must not have the same epoch.
+            let is_first = self.shard_of(ctx.id()) == ctx.id().0;
+            (self.watch, self.epoch, self.sent) = (Watch::Alive, now.0 + u64::from(is_first), Some(0));
+            self.take_role(true, ctx);
+            ctx.output(FrontEvent::Promoted { node: ctx.id() });
+        }
+    }
+
+    fn suspect_primary(&mut self, now: SimTime) {
+        if matches!(self.watch, Watch::Alive) && !self.is_primary {
+            self.watch = Watch::Silent(now);
+        }
+    }
+
+    /// Changes the node's role and persists it, as Sentinel rewrites a server's configuration file.
+    fn take_role<P: FrontHost>(&mut self, is_primary: bool, ctx: &mut Context<P>) {
+        self.is_primary = is_primary;
+        ctx.disk_append(JournalRecord::Role { is_primary, epoch: self.epoch });
+        ctx.disk_sync_background();
+    }
+}
+
+impl<P: FrontHost> Server<P> for MemoryStore {
+    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+        self.rows.clone_from(&journal.rows);
+        let is_first = self.pair.is_none_or(|(first, _)| first == ctx.id());
+        (self.is_primary, self.epoch) = journal.role.unwrap_or((is_first, 0));
+        // A restarted primary begins its offsets at the present time. That stands for a new replication ID, and forces a full resync.
+        self.sent = if ctx.is_first_start() { Some(0) } else { self.is_primary.then_some(ctx.monotonic().0) };
+        (self.pinged_at, self.ticked_at) = (ctx.monotonic(), ctx.monotonic());
+        if let Some(replica) = self.peer(ctx.id()).filter(|_| self.is_primary && !ctx.is_first_start()) {
+            ctx.send(replica, FeedMessage::Beat { epoch: self.epoch, sent: self.sent.unwrap_or(0) });
+        }
+        self.report_leading(ctx);
+        ctx.set_timer(TICK, FrontTimer::Tick);
+    }
+
+    fn core_time(&self, _: Incoming, stream: &mut Stream) -> SimDuration {
+        self.settings.service.sample(stream)
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let (Request { id, key, .. }, now) = (request, ctx.monotonic());
         let before = self.row(key, now);
         let has_changed = request.kind == OperationKind::Replace
@@ -226,20 +270,13 @@ impl MemoryStore {
         }
     }
 
-    fn keep<P: FrontHost>(&mut self, key: KeyId, cell: Cell, ctx: &mut Context<P>) {
-        self.rows.insert(key, cell);
-        if self.settings.persistence.is_some() {
-            ctx.disk_append(JournalRecord::Row(key, cell));
+    fn front_message(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+        if let FrontMessage::Count { ticket, client, limit } = message {
+            self.counters.answer(from, (ticket, client, limit), ctx);
         }
     }
 
-    pub fn on_journalled<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
-        if let Some((to, response)) = self.unsynced.pop_front() {
-            ctx.send(to, response);
-        }
-    }
-
-    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
+    fn feed_message(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
         match message {
             FeedMessage::Beat { epoch, sent } if !self.is_primary || epoch > self.epoch => {
                 if self.is_primary || (self.epoch, self.sent) != (epoch, Some(sent)) {
@@ -275,7 +312,7 @@ impl MemoryStore {
         }
     }
 
-    pub fn on_tick<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let interval = match self.settings.persistence {
             Some(Sync::Interval(interval)) => interval,
@@ -304,72 +341,11 @@ impl MemoryStore {
         }
         ctx.set_timer(TICK, FrontTimer::Tick);
     }
-}
-
-impl MemoryStore {
-    /// Takes the next step towards a failover, if one is due. The primary's heartbeats stand in for its
-    /// replies to pings.
-    fn watch_primary<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
-        let (now, settings) = (ctx.monotonic(), Rc::clone(&self.settings));
-        if now.since(self.pinged_at) >= PING {
-            self.pinged_at = now;
-            self.suspect_primary(now);
-        }
-        if let Watch::Silent(since) = self.watch
-            && now.since(since) >= settings.failover
-        {
-            self.announce_at = since + settings.failover + settings.promotion;
-            // Two nodes that take over at the same instant must not have the same epoch.
-            let is_first = self.shard_of(ctx.id()) == ctx.id().0;
-            (self.watch, self.epoch, self.sent) = (Watch::Alive, now.0 + u64::from(is_first), Some(0));
-            self.take_role(true, ctx);
-            ctx.output(FrontEvent::Promoted { node: ctx.id() });
-        }
-    }
-
-    fn suspect_primary(&mut self, now: SimTime) {
-        if matches!(self.watch, Watch::Alive) && !self.is_primary {
-            self.watch = Watch::Silent(now);
-        }
-    }
-
-    /// Changes the node's role and persists it, as Sentinel rewrites a server's configuration file.
-    fn take_role<P: FrontHost>(&mut self, is_primary: bool, ctx: &mut Context<P>) {
-        self.is_primary = is_primary;
-        ctx.disk_append(JournalRecord::Role { is_primary, epoch: self.epoch });
-        ctx.disk_sync_background();
-    }
-}
-
-impl<P: FrontHost> Server<P> for MemoryStore {
-    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
-        self.on_start(journal, ctx);
-    }
-
-    fn core_time(&self, _: Incoming, stream: &mut Stream) -> SimDuration {
-        self.service_time(stream)
-    }
-
-    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
-        self.on_request(from, request, ctx);
-    }
-
-    fn front_message(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
-        if let FrontMessage::Count { ticket, client, limit } = message {
-            self.counters.answer(from, (ticket, client, limit), ctx);
-        }
-    }
-
-    fn feed_message(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
-        self.on_message(from, message, ctx);
-    }
-
-    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
-        self.on_tick(ctx);
-    }
 
     fn journalled(&mut self, ctx: &mut Context<P>) {
-        self.on_journalled(ctx);
+        if let Some((to, response)) = self.unsynced.pop_front() {
+            ctx.send(to, response);
+        }
     }
 
     fn reset(&mut self, peer: NodeId, ctx: &mut Context<P>) {

@@ -398,40 +398,14 @@ impl FrontEvent {
     }
 }
 
-/// A process type that can host the roles of this crate.
-pub trait FrontHost:
-    LogHost
-    + Process<
-        Message: From<FrontMessage>
-                     + From<FeedMessage>
-                     + From<Request>
-                     + From<Heartbeat>
-                     + From<Response>
-                     + From<Selected>
-                     + From<Steps>
-                     + From<Stepped>,
+faultline_engine::trait_alias! {
+    /// A process type that can host the roles of this crate.
+    pub trait FrontHost = LogHost + Process<
+        Message: From<FrontMessage> + From<FeedMessage> + From<Request> + From<Heartbeat>
+            + From<Response> + From<Selected> + From<Steps> + From<Stepped>,
         Timer: From<FrontTimer>,
         Token: From<FrontToken>,
         Output: From<FrontEvent>,
         Disk: DiskImage<Record: From<SagaRecord> + From<JournalRecord>>,
     >
-{
-}
-impl<P> FrontHost for P where
-    P: LogHost
-        + Process<
-            Message: From<FrontMessage>
-                         + From<FeedMessage>
-                         + From<Request>
-                         + From<Heartbeat>
-                         + From<Response>
-                         + From<Selected>
-                         + From<Steps>
-                         + From<Stepped>,
-            Timer: From<FrontTimer>,
-            Token: From<FrontToken>,
-            Output: From<FrontEvent>,
-            Disk: DiskImage<Record: From<SagaRecord> + From<JournalRecord>>,
-        >
-{
 }

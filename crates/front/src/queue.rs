@@ -170,14 +170,6 @@ impl Queue {
         self.settings.taken.has(self.settings.data.of(key))
     }
 
-    pub fn is_durable(&self) -> bool {
-        self.settings.is_durable
-    }
-
-    pub fn service_time(&self, stream: &mut Stream) -> SimDuration {
-        self.settings.service.sample(stream)
-    }
-
     pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
         journal.messages.iter().for_each(|(number, event)| self.insert(*number, *event));
         self.dead_letters = journal.dead_letters;
@@ -406,7 +398,7 @@ impl<P: FrontHost> Server<P> for Queue {
     }
 
     fn core_time(&self, _: Incoming, stream: &mut Stream) -> SimDuration {
-        self.service_time(stream)
+        self.settings.service.sample(stream)
     }
 
     fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {

@@ -100,14 +100,44 @@ impl IndexNode {
         if is_write { &self.settings.write_service } else { &self.settings.query_service }.sample(stream)
     }
 
-    pub fn on_start<P: FrontHost>(&mut self, journal: &Journal, ctx: &mut Context<P>) {
+    fn on_hits<P: FrontHost>(
+        &mut self,
+        shard: NodeId,
+        id: OperationId,
+        cell: Option<Cell>,
+        ctx: &mut Context<P>,
+    ) {
+        let Some(search) = self.searches.get_mut(id.0) else { return };
+        search.awaited.retain(|other| *other != shard);
+        search.found = search.found.or(cell);
+        if search.awaited.is_empty() {
+            let Cell { content, bytes, .. } = search.found.unwrap_or_default();
+            ctx.send(
+                search.from,
+                Response { served_by: ServedBy::Index, ..Response::ok(id, content, bytes) },
+            );
+            self.searches.remove(id.0);
+        }
+    }
+}
+
+impl<P: FrontHost> Server<P> for IndexNode {
+    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
         self.rows.clone_from(&journal.rows);
         self.unrefreshed = journal.messages.iter().map(|(number, write)| (*number, *write)).collect();
         self.last_number = journal.messages.keys().next_back().copied().unwrap_or(0);
         ctx.set_timer(self.settings.refresh, FrontTimer::Tick);
     }
 
-    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+    fn core_time(&self, message: Incoming, stream: &mut Stream) -> SimDuration {
+        match message {
+            Incoming::Request(request) => self.service_time(request.is_write(), stream),
+            Incoming::Front(FrontMessage::Query { .. }) => self.service_time(false, stream),
+            _ => SimDuration::ZERO,
+        }
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let Request { id, key, .. } = request;
         if self.unsynced.len() + self.searches.len() >= WAITING_MAX
             || request.is_write() && self.unrefreshed.len() >= UNREFRESHED_MAX
@@ -130,16 +160,7 @@ impl IndexNode {
         self.on_hits(ctx.id(), id, None, ctx);
     }
 
-    pub fn on_journalled<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
-        let Some((from, number, write)) = self.unsynced.pop_front() else { return };
-        self.unrefreshed.push((number, write));
-        ctx.send(
-            from,
-            Response { served_by: ServedBy::Index, ..Response::ok(write.id, cell_of(&write).content, 0) },
-        );
-    }
-
-    pub fn on_message<P: FrontHost>(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
+    fn front_message(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
         match message {
             FrontMessage::Query { id, key } => {
                 ctx.send(from, FrontMessage::Hits { id, cell: self.rows.get(&key).copied() })
@@ -149,35 +170,7 @@ impl IndexNode {
         }
     }
 
-    fn on_hits<P: FrontHost>(
-        &mut self,
-        shard: NodeId,
-        id: OperationId,
-        cell: Option<Cell>,
-        ctx: &mut Context<P>,
-    ) {
-        let Some(search) = self.searches.get_mut(id.0) else { return };
-        search.awaited.retain(|other| *other != shard);
-        search.found = search.found.or(cell);
-        if search.awaited.is_empty() {
-            let Cell { content, bytes, .. } = search.found.unwrap_or_default();
-            ctx.send(
-                search.from,
-                Response { served_by: ServedBy::Index, ..Response::ok(id, content, bytes) },
-            );
-            self.searches.remove(id.0);
-        }
-    }
-
-    /// Fails the searches that wait for a shard which has refused or reset the connection.
-    pub fn on_disconnected<P: FrontHost>(&mut self, shard: NodeId, ctx: &mut Context<P>) {
-        for (id, search) in self.searches.iter().filter(|(_, search)| search.awaited.contains(&shard)) {
-            ctx.send(search.from, Response::failed(OperationId(*id), Cause::ConnectionRefused));
-        }
-        self.searches.retain(|search| !search.awaited.contains(&shard));
-    }
-
-    pub fn refresh<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
+    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
         for (number, write) in self.unrefreshed.drain(..) {
             let (key, cell) = (write.key, cell_of(&write));
             self.rows.insert(key, cell);
@@ -191,39 +184,22 @@ impl IndexNode {
         self.searches.retain(|search| now.since(search.began) < SEARCH_TIMEOUT);
         ctx.set_timer(self.settings.refresh, FrontTimer::Tick);
     }
-}
-
-impl<P: FrontHost> Server<P> for IndexNode {
-    fn start(&mut self, journal: &Journal, ctx: &mut Context<P>) {
-        self.on_start(journal, ctx);
-    }
-
-    fn core_time(&self, message: Incoming, stream: &mut Stream) -> SimDuration {
-        match message {
-            Incoming::Request(request) => self.service_time(request.is_write(), stream),
-            Incoming::Front(FrontMessage::Query { .. }) => self.service_time(false, stream),
-            _ => SimDuration::ZERO,
-        }
-    }
-
-    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
-        self.on_request(from, request, ctx);
-    }
-
-    fn front_message(&mut self, from: NodeId, message: FrontMessage, ctx: &mut Context<P>) {
-        self.on_message(from, message, ctx);
-    }
-
-    fn timer(&mut self, _: FrontTimer, ctx: &mut Context<P>) {
-        self.refresh(ctx);
-    }
 
     fn journalled(&mut self, ctx: &mut Context<P>) {
-        self.on_journalled(ctx);
+        let Some((from, number, write)) = self.unsynced.pop_front() else { return };
+        self.unrefreshed.push((number, write));
+        ctx.send(
+            from,
+            Response { served_by: ServedBy::Index, ..Response::ok(write.id, cell_of(&write).content, 0) },
+        );
     }
 
-    fn reset(&mut self, peer: NodeId, ctx: &mut Context<P>) {
-        self.on_disconnected(peer, ctx);
+    /// Fails the searches that wait for a shard which has refused or reset the connection.
+    fn reset(&mut self, shard: NodeId, ctx: &mut Context<P>) {
+        for (id, search) in self.searches.iter().filter(|(_, search)| search.awaited.contains(&shard)) {
+            ctx.send(search.from, Response::failed(OperationId(*id), Cause::ConnectionRefused));
+        }
+        self.searches.retain(|search| !search.awaited.contains(&shard));
     }
 
     fn holder(&self) -> Option<&dyn Holder<Disk = Journal>> {

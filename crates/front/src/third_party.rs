@@ -74,10 +74,6 @@ impl ThirdParty {
         (self.keys, self.keys_in_order, self.effects) = (ended.keys, ended.keys_in_order, ended.effects);
     }
 
-    pub fn on_start<P: FrontHost>(&mut self, ctx: &mut Context<P>) {
-        self.calls.restarted(ctx.incarnation());
-    }
-
     pub fn effects(&self) -> u64 {
         self.effects
     }
@@ -97,7 +93,29 @@ impl ThirdParty {
         self.calls.iter().map(|(_, request)| request)
     }
 
-    pub fn on_request<P: FrontHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+    fn is_new(&mut self, key: u64) -> bool {
+        if !self.settings.has_idempotency_keys {
+            return true;
+        }
+        if !self.keys.insert(key) {
+            return false;
+        }
+        self.keys_in_order.push_back(key);
+        if self.keys.len() > KEYS_MAX
+            && let Some(oldest) = self.keys_in_order.pop_front()
+        {
+            self.keys.remove(&oldest);
+        }
+        true
+    }
+}
+
+impl<P: FrontHost> Server<P> for ThirdParty {
+    fn start(&mut self, _: &Journal, ctx: &mut Context<P>) {
+        self.calls.restarted(ctx.incarnation());
+    }
+
+    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
         let now = ctx.monotonic();
         let is_allowed = self.settings.limit.is_none_or(|limit| self.limiter.allows(limit, now));
         let key = request.value & !DERIVED;
@@ -120,7 +138,7 @@ impl ThirdParty {
         }
     }
 
-    pub fn on_timer<P: FrontHost>(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
+    fn timer(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
         let FrontTimer::Served { ticket } = timer else { return };
         let Some((from, request)) = self.calls.remove(ticket) else { return };
         self.running.remove(&(request.value & !DERIVED));
@@ -138,36 +156,6 @@ impl ThirdParty {
                 ..Response::ok(request.id, request.written_blindly(0), 0)
             },
         );
-    }
-
-    fn is_new(&mut self, key: u64) -> bool {
-        if !self.settings.has_idempotency_keys {
-            return true;
-        }
-        if !self.keys.insert(key) {
-            return false;
-        }
-        self.keys_in_order.push_back(key);
-        if self.keys.len() > KEYS_MAX
-            && let Some(oldest) = self.keys_in_order.pop_front()
-        {
-            self.keys.remove(&oldest);
-        }
-        true
-    }
-}
-
-impl<P: FrontHost> Server<P> for ThirdParty {
-    fn start(&mut self, _: &Journal, ctx: &mut Context<P>) {
-        self.on_start(ctx);
-    }
-
-    fn request(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
-        self.on_request(from, request, ctx);
-    }
-
-    fn timer(&mut self, timer: FrontTimer, ctx: &mut Context<P>) {
-        self.on_timer(timer, ctx);
     }
 }
 

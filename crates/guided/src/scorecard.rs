@@ -63,8 +63,6 @@ pub struct Scored {
     /// The margin by which the design meets the requirement, as a fraction of the required value. Negative if
     /// missed.
     pub margin: Option<f64>,
-    /// Whether the candidate asked about this requirement.
-    pub was_asked: bool,
 }
 
 /// A candidate's decision, compared with a strong candidate's.
@@ -204,7 +202,6 @@ fn scored(walk: &Walk, one: &Requirement, runs: &Runs) -> Option<Scored> {
         measured: measured.map(|measured| one.unit.written(measured)),
         is_met: measured.is_some_and(|measured| bound.is_met_by(measured)),
         margin: measured.filter(|_| one.value != 0.0).map(|measured| bound.slack(measured) / one.value),
-        was_asked: walk.is_fixed(&one.name),
     })
 }
 

@@ -3,6 +3,7 @@
 use crate::workload::Request;
 use crate::{Lab, MS};
 use serde::{Deserialize, Serialize};
+use strum::VariantArray as _;
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Schedule {
@@ -85,7 +86,18 @@ pub enum MessageFault {
 }
 
 /// The kinds of fault that a search may use.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Serialize,
+    Deserialize,
+    strum_macros::IntoStaticStr,
+    strum_macros::VariantArray,
+)]
+#[strum(serialize_all = "snake_case")]
 pub enum FaultKind {
     Crash,
     Partition,
@@ -97,26 +109,10 @@ pub enum FaultKind {
 }
 
 impl FaultKind {
-    pub const ALL: [FaultKind; 7] = [
-        FaultKind::Crash,
-        FaultKind::Partition,
-        FaultKind::Loss,
-        FaultKind::Duplicate,
-        FaultKind::Reorder,
-        FaultKind::Pause,
-        FaultKind::Clock,
-    ];
+    pub const ALL: [FaultKind; FaultKind::VARIANTS.len()] = *FaultKind::VARIANTS.first_chunk().unwrap();
 
     pub fn name(self) -> &'static str {
-        match self {
-            FaultKind::Crash => "crash",
-            FaultKind::Partition => "partition",
-            FaultKind::Loss => "loss",
-            FaultKind::Duplicate => "duplicate",
-            FaultKind::Reorder => "reorder",
-            FaultKind::Pause => "pause",
-            FaultKind::Clock => "clock",
-        }
+        self.into()
     }
 }
 

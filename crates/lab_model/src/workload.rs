@@ -2,6 +2,7 @@
 
 use faultline_engine::Stream;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray as _;
 
 /// Maximum number of keys in a run. The adversary draws a count from 1 to this.
 pub const KEYS_MAX: u32 = 3;
@@ -10,7 +11,18 @@ const FINAL_VALUES_START: i64 = 1_000_000;
 /// The upper bound of a random draw, before used values are skipped. It is short enough to read in a report.
 const VALUE_MAX: u32 = 9_999;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(
+    Clone,
+    Copy,
+    Debug,
+    PartialEq,
+    Eq,
+    Serialize,
+    Deserialize,
+    strum_macros::IntoStaticStr,
+    strum_macros::VariantArray,
+)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Workload {
     UniqueIds,
     Broadcast,
@@ -21,8 +33,9 @@ pub enum Workload {
 }
 
 /// A client's request. Its JSON is the message's body.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum_macros::IntoStaticStr)]
 #[serde(tag = "type", rename_all = "lowercase")]
+#[strum(serialize_all = "snake_case")]
 pub enum Request {
     Generate,
     Leader,
@@ -49,15 +62,7 @@ pub enum Request {
 
 impl Request {
     pub fn kind(self) -> &'static str {
-        match self {
-            Request::Generate => "generate",
-            Request::Leader => "leader",
-            Request::Broadcast { .. } => "broadcast",
-            Request::Add { .. } => "add",
-            Request::Read { .. } => "read",
-            Request::Write { .. } => "write",
-            Request::Cas { .. } => "cas",
-        }
+        self.into()
     }
 
     pub fn key(self) -> Option<u32> {
@@ -97,24 +102,10 @@ impl Request {
 }
 
 impl Workload {
-    pub const ALL: [Workload; 6] = [
-        Workload::UniqueIds,
-        Workload::Broadcast,
-        Workload::PnCounter,
-        Workload::Register,
-        Workload::LinKv,
-        Workload::Election,
-    ];
+    pub const ALL: [Workload; Workload::VARIANTS.len()] = *Workload::VARIANTS.first_chunk().unwrap();
 
     pub fn name(self) -> &'static str {
-        match self {
-            Workload::UniqueIds => "unique-ids",
-            Workload::Broadcast => "broadcast",
-            Workload::PnCounter => "pn-counter",
-            Workload::Register => "register",
-            Workload::LinKv => "lin-kv",
-            Workload::Election => "election",
-        }
+        self.into()
     }
 
     /// Returns the default number of nodes.

@@ -105,13 +105,8 @@ pub fn site_files(list: &[u8]) -> Result<Vec<String>, PackError> {
     read().ok_or_else(|| PackError::Site(LIST.to_string()))
 }
 
-/// Builds a lesson's SCORM zip file. `site` must hold the built site, the lesson's file and every file that
-/// the lesson refers to.
-pub fn pack(name: &str, lesson: &Lesson, site: Files) -> Result<Vec<u8>, PackError> {
-    pack_with_pass_mark(name, lesson, site, None)
-}
-
-/// Builds a lesson's SCORM zip file like [`pack`], with an optional pass mark in per cent.
+/// Builds a lesson's SCORM zip file, with an optional pass mark in per cent. `site` must hold the built site, the
+/// lesson's file and every file that the lesson refers to.
 pub fn pack_with_pass_mark(
     name: &str,
     lesson: &Lesson,

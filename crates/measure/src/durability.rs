@@ -41,7 +41,7 @@ const ERRANT_MAX: usize = 10_000;
 
 /// The errant transactions of all databases, in order of discovery.
 #[derive(Clone, Default)]
-pub(crate) struct ErrantList(PagedVec<(Option<u16>, ErrantEntry)>);
+pub struct ErrantList(PagedVec<(Option<u16>, ErrantEntry)>);
 
 /// The node, shard, version and key of an errant transaction.
 type ErrantEntry = (NodeId, u8, u64, KeyId);
@@ -69,22 +69,11 @@ impl ErrantList {
 #[derive(Clone, Default)]
 pub struct PromotionHistory {
     shards: Vec<ShardHistory>,
-    errant: ErrantList,
 }
 
 impl PromotionHistory {
     pub fn new(shards: usize) -> PromotionHistory {
-        PromotionHistory { shards: vec![ShardHistory::new(); shards], errant: ErrantList::default() }
-    }
-
-    /// Records an errant transaction.
-    pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
-        self.errant.push(Some(0), (node, shard, version, key));
-    }
-
-    /// Returns the recorded errant transactions, in order of discovery.
-    pub fn errant_transactions(&self) -> impl Iterator<Item = Errant> + '_ {
-        self.errant.list(Some(self))
+        PromotionHistory { shards: vec![ShardHistory::new(); shards] }
     }
 
     /// Records an acknowledged write. Returns `true` if it is already lost, because a newer epoch began at an
@@ -114,41 +103,13 @@ impl PromotionHistory {
         history.acknowledged = kept;
     }
 
-    pub(crate) fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
+    /// Records a promotion: `epoch` begins after the sequence number `base`.
+    pub fn began_epoch(&mut self, shard: usize, epoch: u32, base: u64) {
         let epochs = &mut self.shards[shard].epochs;
         // Raft terms restart when every disk is lost.
         if base == 0 && epochs.last().is_some_and(|(last, _)| *last >= epoch) {
             epochs.clear();
         }
         epochs.push((epoch, base));
-    }
-
-    /// Records that all servers of a shard lost their data. Returns the lost writes like [`Self::promoted`],
-    /// and resets the shard's epochs, since Raft terms restart too.
-    pub fn wiped(&mut self, shard: usize) -> (u64, Option<(u64, KeyId)>) {
-        let (lost, last) = self.promoted(shard, u32::MAX, 0);
-        self.shards[shard].epochs.pop();
-        if lost > 0 {
-            self.shards[shard] = ShardHistory::new();
-        }
-        (lost, last)
-    }
-
-    /// Records a promotion. Returns the number of acknowledged writes that it loses, and the version and key
-    /// of the last one.
-    pub fn promoted(&mut self, shard: usize, epoch: u32, base: u64) -> (u64, Option<(u64, KeyId)>) {
-        let history = &mut self.shards[shard];
-        let is_lost = |(version, _): &&(u64, KeyId)| {
-            let position = Position::of_version(*version);
-            let next = history.epochs.iter().find(|(later, _)| *later > position.epoch);
-            position.epoch < epoch
-                && position.sequence > base
-                // Writes beyond an earlier epoch's base were counted at that promotion.
-                && next.is_none_or(|(_, earlier_base)| position.sequence <= *earlier_base)
-        };
-        let lost = history.acknowledged.iter().filter(is_lost);
-        let (count, last) = lost.fold((0, None), |(count, _), lost| (count + 1, Some(*lost)));
-        history.epochs.push((epoch, base));
-        (count, last)
     }
 }

@@ -104,10 +104,6 @@ impl Incidents {
     pub fn plus(self, other: Incidents) -> Incidents {
         Incidents(std::array::from_fn(|kind| self.0[kind].saturating_add(other.0[kind])))
     }
-
-    pub fn times(&self, incident: Incident) -> u32 {
-        self.0[incident as usize]
-    }
 }
 
 /// The processes that have one role in a cluster, as input to the estimate of operating effort.

@@ -11,7 +11,6 @@ use crate::durability::{Errant, ErrantList, PromotionHistory};
 use crate::limits::RateLimitChecker;
 use crate::transactions::{Effect, TransactionChecker};
 use faultline_check::history::{HISTORY_MAX, Operation};
-use faultline_check::ledger::Lost;
 use faultline_check::sessions::{Sessions, Versions};
 use faultline_check::staleness::{AcknowledgedWrites, Stale};
 use faultline_check::violation::{Broken, Violation, Witness};
@@ -39,12 +38,6 @@ pub enum Rows {
     OfShardsAndRings(usize),
     /// Last write wins: one of the concurrent writes survives.
     Overwritten,
-    /// Writes are read-modify-write updates. An update on which no later write is based is lost.
-    BuiltUpon,
-    /// Writes are read-modify-write updates, and concurrent writes are kept as siblings.
-    Siblings,
-    /// Rows are counters, which keep every concurrent change.
-    Counters,
     /// Writes are video views for a counting service, and a separate ledger checks them.
     Views,
 }
@@ -82,9 +75,6 @@ pub struct Recorder {
     pub sessions: Sessions,
     /// Ages of stale reads.
     pub stale_ages: Latencies,
-    /// Counts of lost writes by cause. A simulation fills these, and the losses in `counts`, from its ledger
-    /// of acknowledged writes.
-    pub lost_at_birth: Lost,
     acknowledged: AcknowledgedWrites,
     /// The additional sibling values returned by the read that is about to complete.
     siblings: Vec<u64>,
@@ -134,13 +124,7 @@ impl Recorder {
             Rows::OfShards(shards) | Rows::OfShardsAndRings(shards) => Some(shards),
             _ => None,
         };
-        let versions = match rows {
-            Rows::OfShards(_) | Rows::OfShardsAndRings(_) | Rows::Overwritten | Rows::BuiltUpon => {
-                Versions::Order
-            }
-            Rows::Counters => Versions::Count,
-            Rows::Siblings | Rows::Views => Versions::Nothing,
-        };
+        let versions = if rows == Rows::Views { Versions::Nothing } else { Versions::Order };
         Recorder {
             counts: Counts::default(),
             outcomes_by_kind: Default::default(),
@@ -165,8 +149,7 @@ impl Recorder {
             visibility: Visibility::default(),
             sessions: Sessions::new(versions),
             stale_ages: Latencies::default(),
-            lost_at_birth: Lost::default(),
-            acknowledged: AcknowledgedWrites::new(keys, rows == Rows::Counters),
+            acknowledged: AcknowledgedWrites::new(keys, false),
             siblings: Vec::new(),
             overtaken_by: None,
             promotions: shards.map(PromotionHistory::new),
@@ -479,11 +462,6 @@ impl Recorder {
     /// Returns whether a failover removed a write from its SQL shard's history.
     pub fn is_lost(&self, shard: usize, version: u64) -> bool {
         self.promotions.as_ref().is_some_and(|promotions| promotions.is_lost(shard, version))
-    }
-
-    /// Records that a SQL server discarded a transaction which no other server had.
-    pub fn errant(&mut self, node: NodeId, shard: u8, version: u64, key: KeyId) {
-        self.errant_of(Some(0), (node, shard, version, key));
     }
 
     /// Like [`errant`](Self::errant), for one of several databases. `first_shard` is the number of the

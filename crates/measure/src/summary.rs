@@ -15,10 +15,6 @@ pub struct Summary {
     pub causes: Vec<(String, u64)>,
     pub read: LatencySummary,
     pub write: LatencySummary,
-    /// Latencies of multi-row queries: scans, top-N queries and joins.
-    pub scan: LatencySummary,
-    pub top: LatencySummary,
-    pub join: LatencySummary,
     pub goodput_per_second: f64,
     pub stale_reads: u64,
     pub stale_age_ms_max: f64,

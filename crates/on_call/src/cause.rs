@@ -5,6 +5,7 @@ use faultline_cluster::directory::Directory;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray as _;
 
 /// Default fault magnitudes, such as a slowdown factor, for simulating a wrong diagnosis of another kind than
 /// the real fault.
@@ -21,7 +22,7 @@ pub enum Location {
 }
 
 /// The kind of fault that a player can diagnose.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum_macros::VariantArray)]
 pub enum CauseKind {
     /// The machine crashed, with or without losing its disk.
     Crash,
@@ -79,15 +80,7 @@ impl Location {
 }
 
 impl CauseKind {
-    pub const ALL: [CauseKind; 7] = [
-        CauseKind::Crash,
-        CauseKind::Kill,
-        CauseKind::Pause,
-        CauseKind::Slow,
-        CauseKind::Cut,
-        CauseKind::Clock,
-        CauseKind::Spike,
-    ];
+    pub const ALL: [CauseKind; CauseKind::VARIANTS.len()] = *CauseKind::VARIANTS.first_chunk().unwrap();
 
     pub fn label(self) -> &'static str {
         match self {

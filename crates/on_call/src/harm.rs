@@ -5,9 +5,10 @@ use super::monitoring::Monitoring;
 use super::signal::{Metric, READING_MS};
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
+use strum::VariantArray as _;
 
 /// An answer to "What happened to the data?".
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum_macros::VariantArray)]
 pub enum Harm {
     Nothing,
     OldAnswers,
@@ -34,14 +35,7 @@ pub struct Damage {
 }
 
 impl Harm {
-    pub const ALL: [Harm; 6] = [
-        Harm::Nothing,
-        Harm::OldAnswers,
-        Harm::Lost,
-        Harm::CountedTwice,
-        Harm::StoresDiffer,
-        Harm::TotalWrong,
-    ];
+    pub const ALL: [Harm; Harm::VARIANTS.len()] = *Harm::VARIANTS.first_chunk().unwrap();
 
     pub fn label(self) -> &'static str {
         match self {

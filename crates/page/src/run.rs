@@ -183,10 +183,6 @@ impl Run {
             .iter_mut()
             .for_each(|branch| branch.label = self.in_labels.put_briefly_into(&branch.label));
         for (cluster, now) in (0..).zip(&mut frame.clusters) {
-            // The explanation beside the ending has the cause.
-            if let Some((cause, _)) = &mut now.figures.root_cause {
-                cause.clear();
-            }
             if let Some(views) = now.figures.views.as_mut().filter(|views| views.waiting > 0) {
                 views.waits_for = self.titled(Some(cluster), &views.waits_for);
             }

@@ -6,8 +6,8 @@ use crate::markup::render;
 use crate::site::Site;
 use faultline_by_hand::fitting::{Fitted, fit};
 use faultline_by_hand::marks::{link, person, server};
+use faultline_by_hand::play;
 use faultline_by_hand::playback::{Playback, Played};
-use faultline_by_hand::stores::{Stores, play};
 use faultline_learn::figure::Figure;
 use faultline_scenario::Scenario;
 use faultline_session::run::ScriptPlayer;
@@ -19,25 +19,24 @@ const WIDE: (f64, f64) = (840.0, 420.0);
 const NARROW: (f64, f64) = (338.0, 520.0);
 
 /// A figure's script, played in each of its designs.
-pub struct Scenes(Playback, Vec<Stores>);
+pub struct Scenes(Playback);
 
 impl Scenes {
     pub fn of(site: &Site, figure: &Figure) -> Result<Scenes, String> {
         let scenario = scenario_of(site, figure)?;
         let seeded = Scenario { seed: figure.seed.unwrap_or(scenario.seed), ..scenario };
-        let (playback, stores) =
-            play(&mut ScriptPlayer::default(), seeded).map_err(|error| error.to_string())?;
-        Ok(Scenes(playback, stores))
+        let playback = play(&mut ScriptPlayer::default(), seeded).map_err(|error| error.to_string())?;
+        Ok(Scenes(playback))
     }
 
     /// Draws the first scene of each design, once for wide and once for narrow screens.
     pub fn pictures(&self) -> Markup {
         html! {
             div.hand-pictures { div.hand-designs {
-                @for (design, stores) in self.0.designs.iter().zip(&self.1) {
+                @for design in &self.0.designs {
                     div.hand-design {
                         @if self.0.designs.len() > 1 { p.name { (faultline_texts::name(&design.name)) } }
-                        div.hand-scroll { (picture("for-wide", design, stores, WIDE)) (picture("for-narrow", design, stores, NARROW)) }
+                        div.hand-scroll { (picture("for-wide", design, WIDE)) (picture("for-narrow", design, NARROW)) }
                     }
                 }
             } }
@@ -59,15 +58,15 @@ impl Scenes {
     }
 }
 
-fn picture(class: &str, design: &Played, stores: &Stores, room: (f64, f64)) -> Markup {
+fn picture(class: &str, design: &Played, room: (f64, f64)) -> Markup {
     let Fitted { geometry, shows_values, .. } = fit(design, room);
-    let (scene, bounds) = (&design.scenes[0], stores.bounds(&geometry));
+    let (scene, bounds) = (&design.scenes[0], design.stores.bounds(&geometry));
     html! {
         svg class=(class) role="img" aria-label=(text!("hand.picture", nodes = scene.sentence.replace("**", "")))
             width=(bounds.width.ceil()) height=(bounds.height.ceil())
             viewBox=(format!("{:.1} {:.1} {:.1} {:.1}", bounds.left(), bounds.top(), bounds.width, bounds.height)) {
             @for curve in &geometry.links { (render(link(curve, false))) }
-            (render(stores.draw(&geometry)))
+            (render(design.stores.draw(&geometry)))
             @for ((node, shown), rect) in design.nodes.iter().zip(&scene.nodes).zip(&geometry.nodes) {
                 @if node.hue.is_some() { (render(person(node, shown, *rect))) } @else {
                     g.hand-node.down[shown.is_down] transform=(format!("translate({:.1} {:.1})", rect.left(), rect.top())) {

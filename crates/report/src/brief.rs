@@ -9,18 +9,13 @@ use faultline_measure::cause::{describe, is_rejection};
 use faultline_measure::written::{decimals, whole};
 use faultline_session::Session;
 use faultline_session::ending::{DesignResult, Ending};
-use faultline_session::frames::ending_beside_explanations;
+use faultline_session::frames::ending_of;
 use faultline_texts::text;
 use faultline_workload::operation::Cause;
 
-/// Formats the short terminal summary of a run. `report` and `ending` must come from the same session.
-pub fn text(report: &RunReport, ending: &Ending) -> String {
-    [summary(report, ending), footer(report)].concat().join("\n") + "\n"
-}
-
 /// Formats the four answers of each design and the explanations, followed by all `tables` or else a short footer.
 pub fn explained(session: &Session, report: &RunReport, tables: bool) -> String {
-    let ending = ending_beside_explanations(session);
+    let ending = ending_of(session);
     let next = vec![String::new(), format!("{} {}", text!("ending.next"), plain(&ending.next))];
     // As on the page, the answer on speed includes the requests that were still waiting at the end.
     let mut answers = report.clone();

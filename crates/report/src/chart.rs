@@ -14,9 +14,10 @@ use plotters::coord::Shift;
 use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::*;
 use plotters::style::text_anchor::{HPos, Pos, VPos};
+use strum::VariantArray as _;
 
 /// The metric that a chart shows.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum_macros::VariantArray)]
 pub enum Measure {
     /// Operations invoked and operations that succeeded, per second.
     Goodput,
@@ -34,16 +35,7 @@ pub enum Measure {
 
 impl Measure {
     /// All chart metrics, in report order.
-    pub const ALL: [Measure; 8] = [
-        Measure::Goodput,
-        Measure::ReadLatency,
-        Measure::WriteLatency,
-        Measure::StaleReads,
-        Measure::Lag,
-        Measure::LogLag,
-        Measure::Missing,
-        Measure::Cost,
-    ];
+    pub const ALL: [Measure; Measure::VARIANTS.len()] = *Measure::VARIANTS.first_chunk().unwrap();
 
     /// Returns whether the metric exists only for a service that counts video views.
     pub fn is_of_service(self) -> bool {

@@ -1,6 +1,8 @@
 //! Report sections for derived copies, and for metrics specific to certain kinds of part.
 
 use crate::stores::{StoreReport, store};
+use faultline_cluster::UserFigures;
+use faultline_cluster::copies::CopyNow;
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::kind::Kind;
 use serde::Serialize;
@@ -31,21 +33,10 @@ pub struct PartReport {
     pub processes: Option<u32>,
     /// Request metrics for a group of users, if the design has several such groups.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub users: Option<UsersReport>,
+    pub users: Option<UserFigures>,
     /// The figures of a database or a ring.
     #[serde(flatten)]
     pub store: Option<StoreReport>,
-}
-
-/// Metrics of the finished requests of one group of users.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize)]
-pub struct UsersReport {
-    pub requests: u64,
-    /// Number of requests that failed or got no answer.
-    pub failures: u64,
-    /// Latency percentiles of the successful requests, in ms.
-    pub p50_ms: Option<f64>,
-    pub p99_ms: Option<f64>,
 }
 
 /// How closely a rate limit was enforced.
@@ -59,26 +50,13 @@ pub struct RateLimitReport {
 }
 
 /// The metrics of one derived copy of the data, such as a search index.
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct CopyReport {
     pub part: String,
-    /// The component that feeds this derived store: a database (by change data capture) or workers. `None`
-    /// for a search index, a third-party provider or dual writes.
+    /// The key of the part that feeds the copy, if any.
     pub via: Option<String>,
-    /// Counts of writes to the derived store: applied, in transit, and missing (never to arrive, or lost
-    /// after arriving).
-    pub applied: u64,
-    pub waiting: u64,
-    pub missing: u64,
-    /// Number of times that a write was applied again, and number of distinct writes affected.
-    pub twice: u64,
-    pub repeated: u64,
-    /// Number of writes applied to this copy that the source of truth has lost.
-    pub orphaned: u64,
-    /// Delay from a write until the copy applied it. The maximum includes writes that are still pending.
-    pub age_ms_p50: Option<f64>,
-    pub age_ms_p99: Option<f64>,
-    pub age_ms_max: Option<f64>,
+    #[serde(flatten)]
+    pub state: CopyNow,
 }
 
 /// Metrics summed over all derived copies of a design.
@@ -106,15 +84,7 @@ impl CopiesReport {
         let each = copies.iter().map(|copy| CopyReport {
             part: key(copy.part),
             via: copy.via.map(key),
-            applied: copy.applied,
-            waiting: copy.waiting,
-            missing: copy.missing,
-            twice: copy.twice,
-            repeated: copy.repeated,
-            orphaned: copy.orphaned,
-            age_ms_p50: copy.age_ms_p50,
-            age_ms_p99: copy.age_ms_p99,
-            age_ms_max: copy.age_ms_max,
+            state: copy.clone(),
         });
         let providers = || copies.iter().filter(|copy| design.kind_of(copy.part) == Kind::ThirdParty);
         (!copies.is_empty()).then(|| CopiesReport {
@@ -153,12 +123,7 @@ pub(super) fn parts(run: &ClusterRun) -> BTreeMap<String, PartReport> {
                 passed_max: ledger.most,
                 excess: ledger.excess(),
             }),
-            users: run.user_figures(place).map(|[all, _]| UsersReport {
-                requests: all.requests,
-                failures: all.failures,
-                p50_ms: all.p50_ms,
-                p99_ms: all.p99_ms,
-            }),
+            users: run.user_figures(place).map(|[all, _]| all),
             processes: nodes().find_map(|node| Some(run.node(node).gauges().processes? as u32)),
             store: store(run, place),
         }

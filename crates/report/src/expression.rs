@@ -129,18 +129,6 @@ impl Expression {
         Ok(Expression { text: text.to_string(), root })
     }
 
-    /// Returns the expression's source text.
-    pub fn text(&self) -> &str {
-        &self.text
-    }
-
-    /// Returns the names of the clusters that the expression refers to.
-    pub fn clusters(&self) -> Vec<&str> {
-        let mut names = Vec::new();
-        self.root.figures(&mut |figure| names.extend(figure.cluster.as_deref()));
-        names
-    }
-
     /// Returns the path of each metric that the expression reads, without its cluster.
     pub fn paths(&self) -> Vec<&[String]> {
         let mut paths = Vec::new();

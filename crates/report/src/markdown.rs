@@ -6,7 +6,7 @@ use super::run_report::RunReport;
 use super::table;
 use faultline_session::Session;
 use faultline_session::frame::Severity;
-use faultline_session::frames::ending_beside_explanations;
+use faultline_session::frames::ending_of;
 use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
 use std::fmt::Write;
@@ -22,7 +22,7 @@ pub fn text(session: &Session, report: &RunReport) -> String {
     list(&mut out, text!("report.checks"), report.checks.iter().map(|check| escape(&check.to_string())));
     let names = report.clusters.iter().map(|cluster| cluster.name.as_str());
     let head: Vec<&str> = std::iter::once("").chain(names).collect();
-    let ending = ending_beside_explanations(session);
+    let ending = ending_of(session);
     let came = ending
         .designs
         .iter()

@@ -10,7 +10,7 @@ use faultline_markup::escape;
 use faultline_measure::written::whole;
 use faultline_session::Session;
 use faultline_session::frame::Severity;
-use faultline_session::frames::ending_beside_explanations;
+use faultline_session::frames::ending_of;
 use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
 use std::fmt::Write;
@@ -195,7 +195,7 @@ fn recording(out: &mut String, report: &RunReport) {
 
 /// Writes the HTML section that summarizes each design's outcome.
 fn outcomes(out: &mut String, session: &Session) {
-    let ending = ending_beside_explanations(session);
+    let ending = ending_of(session);
     let _ = writeln!(out, "<h2>{}</h2>\n<ul>", text!("ending.title"));
     for came in &ending.designs {
         let _ = writeln!(out, "<li><b>{}</b>: {}</li>", escape(&came.name), strong(&came.sentence));

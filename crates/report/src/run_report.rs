@@ -4,7 +4,7 @@
 //! Metrics cover the run from its start to its current time. A metric without samples is `null`, never 0, so
 //! that missing data does not look like a good result.
 
-use super::consistency::{LedgerReport, LossReport, SessionsReport};
+use super::consistency::LossReport;
 pub use super::copies::PartReport;
 use super::copies::{CopiesReport, parts};
 use super::coverage::{Unjudged, lower_bounds};
@@ -17,6 +17,8 @@ use super::storage::StorageReport;
 use super::transactions::TransactionsReport;
 use super::verdict::{Check, judge};
 use super::waiting::DrainedReport;
+use faultline_check::ledger::Ledger;
+use faultline_check::sessions::Broken;
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::cost::{Cost, RoleCost};
 use faultline_measure::durability::Errant;
@@ -113,7 +115,7 @@ pub struct ClusterReport {
     /// The distribution of the ages of stale reads, in ms.
     pub stale_age_ms: Latency,
     pub staleness: Staleness,
-    pub sessions: SessionsReport,
+    pub sessions: Broken,
     pub lost_acknowledged_writes: u64,
     /// The time, node and cause of each loss of acknowledged writes.
     pub losses: Vec<LossReport>,
@@ -121,7 +123,7 @@ pub struct ClusterReport {
     pub writes_waiting: Option<u64>,
     /// The final outcomes of all acknowledged writes; `None` for a service that counts video views.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub ledger: Option<LedgerReport>,
+    pub ledger: Option<Ledger>,
     /// The longest time that replicas took to catch up after a fault ended, and the number of replica rows or
     /// logs that are still behind.
     pub convergence_ms_max: Option<f64>,
@@ -421,7 +423,7 @@ impl ClusterReport {
                 ..Staleness::default()
             },
             errant: vec![ErrantReport::default()],
-            ledger: Some(LedgerReport::default()),
+            ledger: Some(Ledger::default()),
             storage: Some(StorageReport::default()),
             ownership: Some(OwnershipReport::default()),
             forecast: Forecast { first: Some(Hottest::default()), ..Forecast::default() },
@@ -466,11 +468,11 @@ impl ClusterReport {
             reads_of_deleted_rows: summary.reads_of_deleted_rows,
             stale_age_ms: latency(run.recorder().stale_ages.summary()),
             staleness: staleness(session, run),
-            sessions: SessionsReport::of(run),
+            sessions: run.recorder().sessions.broken,
             lost_acknowledged_writes: run.lost_writes_and_views(),
             losses: LossReport::all_of(run),
             writes_waiting: run.writes_waiting(),
-            ledger: LedgerReport::of(run),
+            ledger: run.ledger(),
             convergence_ms_max: run.convergence().longest().map(|longest| longest.as_ms_f64()),
             replicas_behind: run.convergence().open() as u64,
             split_brain_writes: summary.split_brain_writes,

@@ -1,6 +1,5 @@
 //! A report as a table of text, one column per cluster.
 
-use super::consistency::LostReport;
 use super::run_report::{ClusterReport, FaultReport, RunReport};
 use super::service::{ServiceReport, ViewsReport};
 use super::storage::StorageReport;
@@ -276,7 +275,7 @@ fn transacted(cluster: &ClusterReport, figure: fn(&TransactionsReport) -> Option
 }
 
 /// Formats the number of writes lost to one cause, or a dash for zero.
-fn lost(cluster: &ClusterReport, rule: fn(LostReport) -> u64) -> String {
+fn lost(cluster: &ClusterReport, rule: fn(faultline_check::ledger::Lost) -> u64) -> String {
     some(cluster.ledger.map_or(0, |ledger| rule(ledger.lost)))
 }
 

@@ -277,34 +277,14 @@ fn bytes_of<'a>(rows: impl Iterator<Item = &'a Row>) -> u32 {
     written.fold(0, |sum: u32, row| sum.saturating_add(ROW_BYTES + row.bytes()))
 }
 
-/// A process that can contain a ring node.
-pub trait RingHost:
-    Process<
-        Message: From<RingMessage>
-                     + From<Response>
-                     + From<Request>
-                     + From<Got>
-                     + From<Selected>
-                     + From<Rc<Topology>>,
+faultline_engine::trait_alias! {
+    /// A process that can contain a ring node.
+    pub trait RingHost = Process<
+        Message: From<RingMessage> + From<Response> + From<Request> + From<Got> + From<Selected>
+            + From<Rc<Topology>>,
         Timer: From<RingTimer>,
         Token: From<RingToken>,
         Output: From<RingEvent>,
         Disk: DiskImage<Record: From<RingRecord>>,
     >
-{
-}
-impl<P> RingHost for P where
-    P: Process<
-            Message: From<RingMessage>
-                         + From<Response>
-                         + From<Request>
-                         + From<Got>
-                         + From<Selected>
-                         + From<Rc<Topology>>,
-            Timer: From<RingTimer>,
-            Token: From<RingToken>,
-            Output: From<RingEvent>,
-            Disk: DiskImage<Record: From<RingRecord>>,
-        >
-{
 }

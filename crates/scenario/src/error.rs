@@ -4,7 +4,6 @@
 
 use super::limits::TEXT_BYTES_MAX;
 use super::schema::SCENARIO_VERSION;
-use faultline_setting::OutOfRange;
 pub use faultline_setting::shortened;
 use faultline_texts_core::{in_english, separator, text};
 use std::fmt;
@@ -153,12 +152,6 @@ impl ScenarioError {
             ScenarioError::WrongField { field, .. } | ScenarioError::UnknownName { field, .. } => Some(field),
             _ => None,
         }
-    }
-}
-
-impl From<OutOfRange> for ScenarioError {
-    fn from(OutOfRange { field, problem }: OutOfRange) -> ScenarioError {
-        ScenarioError::WrongField { field, problem, line: None }
     }
 }
 

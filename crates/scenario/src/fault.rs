@@ -25,12 +25,7 @@ pub enum AdminOperation {
     Replace,
 }
 
-impl AdminOperation {
-    /// Returns whether the operation targets a ring node rather than a shard.
-    pub fn is_of_ring(self) -> bool {
-        matches!(self, AdminOperation::Join | AdminOperation::Leave | AdminOperation::Replace)
-    }
-}
+impl AdminOperation {}
 
 /// The kind and parameters of a fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings, strum_macros::IntoStaticStr)]

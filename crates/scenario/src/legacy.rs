@@ -5,7 +5,6 @@ use crate::kind::is_basic;
 use crate::meaning::{Meaning, Operations};
 use crate::schema::{ClusterSection, Scenario};
 use crate::validate::validate;
-use faultline_setting::Check;
 
 /// Keeps older designs working as before. Before `notify` existed, a log always took the writes. An older
 /// design in which nothing reads the logged data would now be inferred as `notify`, so its wire is given
@@ -57,7 +56,7 @@ pub(crate) fn keep_legacy_meanings(scenario: &mut Scenario) {
 /// is otherwise taken to carry writes, and those may conflict with a log or queue.
 pub(super) fn with_read_only_users(scenario: &Scenario) -> Option<Scenario> {
     let mut restricted = scenario.clone();
-    Check::all("", scenario).ok().filter(|()| scenario.script.is_none())?;
+    crate::violation::check_ranges("", scenario).ok().filter(|()| scenario.script.is_none())?;
     for cluster in &mut restricted.clusters {
         let design = Design::of(cluster);
         let ClusterSection::Design(drawn) = cluster else { continue };

@@ -170,19 +170,6 @@ pub enum PriceUnit {
 }
 
 impl PriceUnit {
-    pub const ALL: [PriceUnit; 10] = [
-        PriceUnit::Hour,
-        PriceUnit::GbMonth,
-        PriceUnit::GbEachDirection,
-        PriceUnit::GbOut,
-        PriceUnit::IopsMonth,
-        PriceUnit::MbPerSecondMonth,
-        PriceUnit::KilowattHour,
-        PriceUnit::KilowattMonth,
-        PriceUnit::StaffHour,
-        PriceUnit::MillionRequests,
-    ];
-
     /// Returns the unit's name in price sheets.
     pub fn words(self) -> &'static str {
         match self {

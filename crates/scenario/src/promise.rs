@@ -17,8 +17,9 @@ use std::fmt;
 use std::str::FromStr;
 
 /// A property that must hold in a run, such as linearizability or a latency limit.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, strum_macros::IntoStaticStr)]
 #[serde(try_from = "String", into = "String")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Promise {
     NoAcknowledgedWriteLost,
     Linearizable,
@@ -62,23 +63,7 @@ impl Promise {
 
     /// Returns the name of the checked guarantee, without its numeric limit.
     pub fn name(self) -> &'static str {
-        match self {
-            Promise::NoAcknowledgedWriteLost => "no-acknowledged-write-lost",
-            Promise::Linearizable => "linearizable",
-            Promise::NeverOlderThan { .. } => "never-older-than",
-            Promise::EveryViewCountedOnce => "every-view-counted-once",
-            Promise::Answered { .. } => "answered",
-            Promise::Available { .. } => "available",
-            Promise::P99Below { .. } => "p99-below",
-            Promise::BackWithin { .. } => "back-within",
-            Promise::OnePrimary => "one-primary",
-            Promise::StoresAgree => "stores-agree",
-            Promise::Serializable => "serializable",
-            Promise::SnapshotIsolation => "snapshot-isolation",
-            Promise::TotalUnchanged => "total-unchanged",
-            Promise::NeverNegative => "never-negative",
-            Promise::EachEffectOnce => "each-effect-once",
-        }
+        self.into()
     }
 
     /// Returns the guarantee's numeric limit and its unit, `ms` or `%`. `None` for a guarantee that allows no

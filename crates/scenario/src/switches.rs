@@ -313,18 +313,8 @@ fn help(text: &str, words: &Words) -> String {
     format!("{} (default of {}).", text.trim_end_matches('.'), systems.join("; of "))
 }
 
-/// Formats an integer with commas as thousands separators.
 fn grouped(value: &Value) -> String {
-    let Some(number) = value.as_u64() else { return value.to_string() };
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (at, digit) in digits.char_indices() {
-        if at > 0 && (digits.len() - at) % 3 == 0 {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
+    if value.is_u64() { faultline_texts_core::grouped(&value.to_string()) } else { value.to_string() }
 }
 
 /// Returns the unit to show for a field: its declared unit, `ms` if its name ends in `_ms`, or the range of a

@@ -32,7 +32,10 @@ pub(crate) fn describe(violation: &Violation) -> String {
                 is_time = matches!(error, DistributionError::Time { .. })
             )
         }
-        other => other.to_string(),
+        Violation::Length { count, range: Entries { least, most, called } } => {
+            format!("has {count} {called}; it must have {least} to {most}")
+        }
+        Violation::Distribution(error) => error.to_string(),
     }
 }
 

@@ -56,7 +56,7 @@ pub enum Job {
 /// The result of a job.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Done {
-    Tried(Tried),
+    Tried(Box<Tried>),
     Shown(Box<Break>),
     Weighed(Box<Weighed>),
     /// No second fix could be combined with the first.
@@ -103,7 +103,9 @@ impl Rig {
     /// Runs a job handed out by a search with the same request.
     pub fn work(&mut self, job: &Job) -> Done {
         match job {
-            Job::Try { faults, look_ms, is_whole } => Done::Tried(self.trial(faults, *look_ms, *is_whole)),
+            Job::Try { faults, look_ms, is_whole } => {
+                Done::Tried(Box::new(self.trial(faults, *look_ms, *is_whole)))
+            }
             Job::Show { faults } => Done::Shown(Box::new(Break::of(&self.setup, faults))),
             Job::Remedy { faults, number } => {
                 Done::Weighed(Box::new(weigh(&self.request, &self.setup, faults, *number)))

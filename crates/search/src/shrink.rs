@@ -137,10 +137,6 @@ impl Shrink {
         self.runs
     }
 
-    pub fn runs_max(&self) -> u32 {
-        self.runs_max
-    }
-
     /// Returns the sizes of the original run and of the smallest run so far.
     pub fn sizes(&self) -> (Size, Size) {
         let duration_ms = self.found.at.as_ms_f64();

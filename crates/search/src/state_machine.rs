@@ -126,7 +126,7 @@ impl Search {
             self.round.pop_front_if(|slot| slot.done.is_some())
         {
             match (job, done) {
-                (Job::Try { faults, .. }, Done::Tried(tried)) => self.count(faults, tried),
+                (Job::Try { faults, .. }, Done::Tried(tried)) => self.count(faults, *tried),
                 (_, Done::Shown(mut shown)) => {
                     shown.is_smallest = matches!(self.phase, Phase::Showing { is_smallest: true });
                     self.phase = Phase::Broken(shown);

@@ -237,24 +237,12 @@ impl ServiceEvent {
     }
 }
 
-/// A process that can host the nodes of the view-counting service.
-pub trait ServiceHost:
-    LogHost
-    + Process<
+faultline_engine::trait_alias! {
+    /// A process that can host the nodes of the view-counting service.
+    pub trait ServiceHost = LogHost + Process<
         Message: From<ServiceMessage> + From<Request> + From<Heartbeat> + From<Response> + From<Selected>,
         Timer: From<ServiceTimer>,
         Token: From<ServiceToken>,
         Output: From<ServiceEvent>,
     >
-{
-}
-impl<P> ServiceHost for P where
-    P: LogHost
-        + Process<
-            Message: From<ServiceMessage> + From<Request> + From<Heartbeat> + From<Response> + From<Selected>,
-            Timer: From<ServiceTimer>,
-            Token: From<ServiceToken>,
-            Output: From<ServiceEvent>,
-        >
-{
 }

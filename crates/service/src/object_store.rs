@@ -19,7 +19,7 @@ use super::settings::ObjectStoreSpeed;
 use super::view::{DEVICES, VIEW_BYTES, View};
 use super::worker::checkpoint::Checkpoint;
 use faultline_engine::custody::Report;
-use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration, Stream};
+use faultline_engine::{Context, NodeId, PagedVec, PendingTable, SimDuration};
 use faultline_workload::generator::Traffic;
 use faultline_workload::holding::{Custody, Held, Holder, Inspection, Medium, StorageState, Visit};
 use faultline_workload::operation::{
@@ -329,11 +329,6 @@ impl ObjectStore {
                 Reply::Rows(selected) => ctx.send(to, selected),
             }
         }
-    }
-
-    /// Returns zero: the CPU time of a managed store is not simulated.
-    pub fn service_time(&self, _stream: &mut Stream) -> SimDuration {
-        SimDuration::ZERO
     }
 }
 

@@ -36,12 +36,9 @@ fn against_root(run: &ClusterRun, cause: &RootCause) -> String {
     cause.and_then(|cause| against(run, cause)).unwrap_or_else(|| otherwise.to_string())
 }
 
-/// Adds the main cause of failures, and the advice against it and against harm to data, to the figures of a finished
-/// run.
+/// Adds the advice against failures and against harm to data to the figures of a finished run.
 pub(crate) fn add_to(figures: &mut Figures, run: &ClusterRun) {
-    figures.root_cause = run.most_blamed().map(|blamed| {
-        (crate::root_cause_words::describe(run, &blamed.cause), against_root(run, &blamed.cause))
-    });
+    figures.failure_advice = run.most_blamed().map(|blamed| against_root(run, &blamed.cause));
     let all = causes(run, figures);
     let against_worst = |effects: &[Effect]| {
         let effect = effects.iter().find(|effect| all.iter().any(|cause| cause.effect == **effect))?;
@@ -51,9 +48,6 @@ pub(crate) fn add_to(figures: &mut Figures, run: &ClusterRun) {
     };
     figures.loss_advice = against_worst(&[Effect::LostWrites, Effect::WrongData, Effect::Backlog]);
     figures.stale_advice = against_worst(&[Effect::StaleReads]);
-    if let Some(views) = &mut figures.views {
-        views.advice = figures.loss_advice.clone().unwrap_or_default();
-    }
 }
 
 fn against(run: &ClusterRun, cause: &Cause) -> Option<String> {

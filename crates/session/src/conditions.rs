@@ -245,7 +245,7 @@ impl<'a> Conditions<'a> {
             Some((share, about_threads)) if about_threads == words => Some(share),
             _ => (words == busy(load)).then_some(load),
         };
-        PartFrame { key, condition, is_grave, is_cause: cause.is_some(), words, load, bar, waiting }
+        PartFrame { key, condition, is_grave, is_cause: cause.is_some(), words, bar, waiting }
     }
 
     fn of_users(&self, part: usize) -> (Condition, String) {

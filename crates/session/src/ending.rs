@@ -83,7 +83,7 @@ pub fn ending<'a>(designs: impl Iterator<Item = (&'a str, &'a str, &'a Figures)>
             (worst, worst_kind, remedies) = (wrong, kind, Remedies::of(figures));
             advice = match wrong {
                 Wrong::Behind => figures.loss_advice.as_deref(),
-                _ => figures.root_cause.as_ref().map(|(_, advice)| advice.as_str()),
+                _ => figures.failure_advice.as_deref(),
             };
         }
         let if_checked = |count: u64| match figures.checked {
@@ -212,14 +212,6 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
         Wrong::Old | Wrong::Behind if figures.stale_reads > 0 => good(failed) + &was_old(),
         Wrong::Old | Wrong::Behind | Wrong::Rejected | Wrong::Nothing => good(failed),
     };
-    if let Some((cause, _)) =
-        figures.root_cause.as_ref().filter(|(cause, _)| !is_answered(figures) && !cause.is_empty())
-    {
-        summary += &match wrong {
-            Wrong::Lost | Wrong::Inconsistent => text!("ending.cause-of-failures", cause),
-            _ => text!("ending.cause", cause),
-        };
-    }
     if figures.checked != Checked::All {
         summary += &text!("ending.unchecked", is_part = figures.checked == Checked::Part);
     }

@@ -127,8 +127,6 @@ pub struct PartFrame {
     pub is_cause: bool,
     /// The part's status, in one short line.
     pub words: String,
-    /// CPU utilization of the part's busiest node, from 0 to 1.
-    pub load: f32,
     /// Utilization of the resource that the status line names, from 0 to 1. `None` if the line names no
     /// resource.
     #[serde(default)]
@@ -153,14 +151,10 @@ pub struct WireFrame {
 /// A snapshot of one partition of a counting service's log.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PartitionFrame {
-    /// The node ids of the partition's leading broker and of the worker that owns it.
+    /// The node id of the partition's leading broker.
     pub leader: Option<u16>,
-    pub worker: Option<u16>,
-    /// The log partition's high watermark, its number of uncounted video views, and its number of views that
-    /// no checkpoint covers yet.
-    pub end: u64,
+    /// The number of uncounted video views.
     pub lag: u64,
-    pub at_risk: u64,
 }
 
 /// The meaning of the progress arc that is drawn around a node.
@@ -185,8 +179,6 @@ pub struct NodeFrame {
     /// Whether an autoscaler keeps the node out of service.
     #[serde(default)]
     pub stands_by: bool,
-    /// Whether the node is running but not serving, because it replays its logs or restores a snapshot.
-    pub recovers: bool,
     pub paused: bool,
     /// Whether a fault slows the node's machine or disk.
     pub slow: bool,

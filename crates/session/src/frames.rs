@@ -20,8 +20,6 @@ use faultline_cluster::message::{CLASS_REQUEST, CLASS_RESPONSE};
 use faultline_cluster::role::Role;
 use faultline_cluster::run::{Bucket, ClusterRun};
 use faultline_cluster::view_counts::{PartitionNow, ViewOutcome};
-use faultline_describe::Describe;
-use faultline_describe::activity::Activity;
 use faultline_describe::status::{Belief, Time};
 use faultline_engine::node::Body;
 use faultline_engine::random::mix;
@@ -35,7 +33,6 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
 use faultline_service::message::CLASS_OBJECT_REPLY;
 use faultline_sql::message::{CLASS_CONTROL, CLASS_REPLICATION, CLASS_REPLY};
-use faultline_sql::query_proxy::QueryProxy;
 use faultline_texts::text;
 
 /// How long a message that the network stopped stays visible.
@@ -164,7 +161,7 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
         ok: summary.ok,
         failed: summary.failed,
         rejected: counts.rejected,
-        root_cause: None,
+        failure_advice: None,
         unknown: if over { summary.unknown } else { counts.unknown },
         cut_short: if over { run.waiting().answered() } else { 0 },
         causes: if over { summary.causes } else { run.recorder().causes() },
@@ -181,7 +178,6 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
         stale_reads: summary.stale_reads,
         lost_acknowledged_writes: summary.lost_acknowledged_writes,
         transactions: TransactionFigures::of(run, over),
-        overwritten_unseen: run.recorder().lost_at_birth.last_write_wins,
         copies: CopyFigures::of(run, over),
         writes_waiting: run.writes_waiting(),
         loss_advice: None,
@@ -231,24 +227,14 @@ fn before_fault(session: &Session, run: &ClusterRun) -> Option<Answers> {
 /// Maximum number of failed or waiting operations that a summary names for one design.
 const UNFINISHED_MAX: usize = 3;
 
-/// Summarizes a session's results so far, in words.
+/// Summarizes a session's results so far, in words. The causes are in its explanations.
 pub fn ending_of(session: &Session) -> Ending {
-    ending_with(session, session.clusters().iter().map(|run| figures(session, run)).collect())
-}
-
-/// Like [`ending_of`], for a view that shows the explanations beside it. It does not repeat their causes, and it calls
-/// nodes by their titles.
-pub fn ending_beside_explanations(session: &Session) -> Ending {
-    let without_cause = |run: &ClusterRun| {
+    let with_titles = |run: &ClusterRun| {
         let (mut figures, names) = (figures(session, run), Names::of(run));
-        figures.root_cause = figures.root_cause.map(|(_, advice)| (String::new(), advice));
         figures.views.iter_mut().for_each(|views| views.waits_for = names.put_into(&views.waits_for));
         figures
     };
-    ending_with(session, session.clusters().iter().map(without_cause).collect())
-}
-
-fn ending_with(session: &Session, all: Vec<Figures>) -> Ending {
+    let all = Vec::from_iter(session.clusters().iter().map(with_titles));
     let mut ending =
         ending(session.clusters().iter().zip(&all).map(|(run, figures)| (run.name(), run.kind(), figures)));
     for (design, run) in ending.designs.iter_mut().zip(session.clusters()) {
@@ -280,10 +266,7 @@ fn service_figures(run: &ClusterRun, over: bool) -> Option<ServiceFigures> {
 fn partition_frame(partition: &PartitionNow) -> PartitionFrame {
     PartitionFrame {
         leader: partition.leader.map(|node| node.0),
-        worker: partition.worker.map(|node| node.0),
-        end: partition.end,
         lag: partition.end.saturating_sub(partition.counted),
-        at_risk: partition.end.saturating_sub(partition.put_aside),
     }
 }
 
@@ -309,8 +292,6 @@ fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFr
         up: !body.is_down(),
         switched_off: body.is_switched_off(),
         stands_by: conditions.is_stopped(node),
-        recovers: !body.is_down()
-            && described.server().is_some_and(|server| server.is_recovering || server.is_restoring),
         paused: body.is_paused(),
         slow: body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0,
         clock_offset_ns: body.wall_clock_error_ns(world.now()),
@@ -357,12 +338,6 @@ pub(super) fn down_words(body: &Body<Role>) -> Option<&'static str> {
             text!("said.state.killed")
         }
     })
-}
-
-/// Describes the shards for which a query proxy's circuit breaker is open. `None` if there are none.
-pub fn broken_shards(proxy: &QueryProxy) -> Option<String> {
-    let Activity::Routing { broken, .. } = proxy.activity(Time::default())? else { return None };
-    broken.map(activity_words::broken_shards)
 }
 
 /// Returns the progress arc that is drawn around a node. It shows missed health checks, the highest suspicion

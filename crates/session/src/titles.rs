@@ -59,9 +59,11 @@ pub(super) fn node_title(part: &str, caption: &str, is_only_store: bool) -> Stri
     }
 }
 
+/// Capitalises the first letter, also behind the marks of bold text.
 pub fn capitalised(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+    let (marks, rest) = text.split_at(text.len() - text.trim_start_matches('*').len());
+    let mut letters = rest.chars();
+    marks.chars().chain(letters.next().into_iter().flat_map(char::to_uppercase)).chain(letters).collect()
 }
 
 /// What distinguishes a node from the others of its part. The numbers count from zero.
@@ -152,28 +154,6 @@ impl Titles {
         let stores = clusters().flat_map(stores_among_several);
         let stores = stores.map(|part| (format!("{BOLD}{}", part.key), part_title(part)));
         Titles(nodes.map(|node| (node.name.clone(), node.title.clone())).chain(stores).collect())
-    }
-
-    /// Collects the display names of a run's nodes, and of the nodes that a suggested fix may add to
-    /// `cluster`.
-    pub fn with_added(layout: &Layout, cluster: u8) -> Titles {
-        const ADDED_MAX: u16 = 4;
-        let Titles(mut titles) = Titles::of(layout, Some(cluster));
-        let Some(cluster) = layout.clusters.get(usize::from(cluster)) else { return Titles(titles) };
-        for (part, node) in cluster
-            .parts
-            .iter()
-            .flat_map(|part| part.nodes.iter().map(move |node| (part, &cluster.nodes[usize::from(*node)])))
-        {
-            let stem = node.name.trim_end_matches(|last: char| last.is_ascii_digit());
-            for ordinal in node.ordinal + 1..=node.ordinal + ADDED_MAX {
-                let added = Place { ordinal, ..Place::of(node) };
-                titles.entry(format!("{stem}{}", ordinal + 1)).or_insert_with(|| {
-                    [part_title(part), caption(added, &[Place::of(node), added])].join(title_separator())
-                });
-            }
-        }
-        Titles(titles)
     }
 
     /// Collects the titles of a run's nodes, parts and roles. The names of parts and roles are ordinary

@@ -10,8 +10,7 @@ use faultline_measure::written::whole;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
-/// The counts of lost, waiting and twice counted video views ([`ViewOutcome`]), with an explanation and
-/// advice.
+/// The counts of lost, waiting and twice counted video views ([`ViewOutcome`]), with an explanation.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ViewFigures {
     pub lost: u64,
@@ -28,8 +27,6 @@ pub struct ViewFigures {
     pub is_undecided: bool,
     /// A sentence on what delays the overdue video views. Empty if none is waiting.
     pub waits_for: String,
-    /// Advice against the worst problem in the counting of video views. Empty if there is none, and until the run is over.
-    pub advice: String,
 }
 
 impl ViewFigures {
@@ -45,7 +42,6 @@ impl ViewFigures {
             counted_twice: outcome.counted_twice,
             is_undecided: outcome.is_undecided,
             waits_for: outcome.obstacle.map(|obstacle| waits_for(run, obstacle)).unwrap_or_default(),
-            advice: String::new(),
         })
     }
 

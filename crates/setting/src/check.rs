@@ -10,15 +10,6 @@ use faultline_engine::{Distribution, DistributionError};
 use std::collections::BTreeMap;
 use std::fmt::Write;
 
-/// The error for a setting whose value is out of range.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct OutOfRange {
-    /// The setting's path, such as `clusters[0].sharded_sql.retries.max`.
-    pub field: String,
-    /// The message that follows the setting's path: the value found, and what it must be.
-    pub problem: String,
-}
-
 /// A visitor that range-checks a scenario or one of its sections, and keeps the first error.
 pub struct Check {
     /// The path of the value being visited.
@@ -27,14 +18,8 @@ pub struct Check {
 }
 
 impl Check {
-    /// Checks every value in `settings`, and returns the first that is out of range. `path` prefixes the
-    /// error's field path.
-    pub fn all(path: &str, settings: &impl Settings) -> Result<(), OutOfRange> {
-        let found = Check::first(path, settings);
-        found.map_or(Ok(()), |(field, violation)| Err(OutOfRange { field, problem: violation.to_string() }))
-    }
-
-    /// Like [`Check::all`], but returns the field's path and the violation as a value.
+    /// Checks every value in `settings`, whose fields are at `path`. Returns the path and the violation of the first
+    /// that is out of range.
     pub fn first(path: &str, settings: &impl Settings) -> Option<(String, Violation)> {
         let mut check = Check { path: path.to_string(), found: None };
         settings.check(&mut check);

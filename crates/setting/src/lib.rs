@@ -22,7 +22,7 @@ mod described;
 mod range;
 mod violation;
 
-pub use check::{Check, OutOfRange};
+pub use check::Check;
 #[cfg(not(target_arch = "wasm32"))]
 pub use described::{Content, Field, Kind, Shape, Type, Words, written};
 #[cfg(not(target_arch = "wasm32"))]

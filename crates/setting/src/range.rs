@@ -57,12 +57,6 @@ impl Numbers {
             Ends::Only(_) => value == 0.0 || value == self.least || value == self.most,
         }
     }
-
-    /// Returns the error message for an out-of-range number, worded to follow the field's path.
-    #[cold]
-    pub fn problem(&self, value: f64, is_whole: bool) -> String {
-        Violation::Number { value, is_whole, range: *self }.to_string()
-    }
 }
 
 /// The valid length of a single-line string, in characters.
@@ -77,12 +71,6 @@ pub const fn characters(least: usize, most: usize) -> Characters {
 }
 
 impl Characters {
-    /// Returns the error message for an invalid string, worded to follow the field's path; `None` if the
-    /// string is valid.
-    pub fn problem(&self, text: &str) -> Option<String> {
-        self.violation(text).as_ref().map(Violation::to_string)
-    }
-
     /// Returns how a string is invalid, if it is.
     pub fn violation(&self, text: &str) -> Option<Violation> {
         entries(self.least, self.most, "characters").violation(text.chars().count()).or_else(|| {
@@ -122,11 +110,6 @@ pub const fn entries(least: usize, most: usize, called: &'static str) -> Entries
 }
 
 impl Entries {
-    /// Returns the error message for a list that is too short or too long, worded to follow the field's path.
-    pub fn problem(&self, count: usize) -> Option<String> {
-        self.violation(count).as_ref().map(Violation::to_string)
-    }
-
     /// Returns a violation if a list of `count` entries is too short or too long.
     pub fn violation(&self, count: usize) -> Option<Violation> {
         (!(self.least..=self.most).contains(&count)).then_some(Violation::Length { count, range: *self })

@@ -19,6 +19,7 @@
 //! A variant with one value, such as `LeaseMs(f64)`, is annotated at the variant, as if it were a field of
 //! that name.
 
+use heck::ToSnakeCase;
 use proc_macro::TokenStream;
 use proc_macro2::{Span, TokenStream as Tokens};
 use quote::{format_ident, quote, quote_spanned};
@@ -226,7 +227,7 @@ fn of_kinds<'a>(input: &DeriveInput, variants: impl Iterator<Item = &'a Variant>
     let mut has_ranges = false;
     for variant in variants {
         let kind = &variant.ident;
-        let name = Ident::new(&snake_case(&kind.to_string()), kind.span());
+        let name = Ident::new(&kind.to_string().to_snake_case(), kind.span());
         let text = name.to_string();
         let (check, words, content) = match &variant.fields {
             Fields::Unit => {
@@ -322,16 +323,4 @@ fn renamed(attributes: &[Attribute]) -> Result<Option<String>> {
         })?;
     }
     Ok(name)
-}
-
-/// Converts a variant name as serde's `rename_all = "snake_case"` does.
-fn snake_case(name: &str) -> String {
-    let mut text = String::new();
-    for (at, character) in name.char_indices() {
-        if character.is_ascii_uppercase() && at > 0 {
-            text.push('_');
-        }
-        text.push(character.to_ascii_lowercase());
-    }
-    text
 }

@@ -552,34 +552,14 @@ pub enum SqlToken {
     DecisionsRecovered,
 }
 
-/// A process type that can host the roles of a SQL cluster.
-pub trait SqlHost:
-    Process<
-        Message: From<SqlMessage>
-                     + From<Response>
-                     + From<Request>
-                     + From<Selected>
-                     + From<Stepped>
-                     + From<Rc<Topology>>,
+faultline_engine::trait_alias! {
+    /// A process type that can host the roles of a SQL cluster.
+    pub trait SqlHost = Process<
+        Message: From<SqlMessage> + From<Response> + From<Request> + From<Selected> + From<Stepped>
+            + From<Rc<Topology>>,
         Timer: From<SqlTimer>,
         Token: From<SqlToken>,
         Output: From<SqlEvent>,
         Disk: DiskImage<Record: From<SqlRecord>>,
     >
-{
-}
-impl<P> SqlHost for P where
-    P: Process<
-            Message: From<SqlMessage>
-                         + From<Response>
-                         + From<Request>
-                         + From<Selected>
-                         + From<Stepped>
-                         + From<Rc<Topology>>,
-            Timer: From<SqlTimer>,
-            Token: From<SqlToken>,
-            Output: From<SqlEvent>,
-            Disk: DiskImage<Record: From<SqlRecord>>,
-        >
-{
 }

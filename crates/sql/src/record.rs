@@ -82,10 +82,6 @@ impl MySqlDisk {
         last.map_or(self.copied_at, Entry::position)
     }
 
-    pub fn has_transactions(&self) -> bool {
-        self.position().sequence > 0 || self.raft.as_ref().is_some_and(|raft| raft.log.last_index() > 0)
-    }
-
     pub fn apply(&mut self, record: MySqlRecord) {
         match record {
             MySqlRecord::Redo(entry) => {

@@ -79,11 +79,6 @@ impl Catalog {
         self.segments.first().map_or(self.end, |(first, _)| *first)..self.end
     }
 
-    /// Returns each segment with its first key.
-    pub fn segments(&self) -> &[(u32, Segment)] {
-        &self.segments
-    }
-
     /// Returns the key of a segment's row 0. Panics if no statement names its table.
     pub fn first_key(&self, segment: Segment) -> u32 {
         self.segments.iter().find(|(_, own)| *own == segment).expect("a statement names the table").0

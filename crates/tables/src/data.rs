@@ -125,7 +125,7 @@ impl Shard {
 /// The rows of a table, sorted as an index sorts them. Ties are in the order of row numbers.
 pub type Order = Arc<[RowNumber]>;
 
-/// The rows of all tables of a schema, at some scale. It is `Sync`, because released types that are hold it.
+/// The rows of all tables of a schema, at some scale.
 pub struct Data {
     pub schema: Schema,
     pub scale: Scale,

@@ -88,3 +88,15 @@ pub fn filled(text: &str, names: &str, values: &[&dyn Display]) -> String {
     result.push_str(rest);
     result
 }
+
+/// Puts commas between the thousands of an integer.
+pub fn grouped(digits: &str) -> String {
+    let mut out = String::new();
+    for (at, digit) in digits.chars().enumerate() {
+        if at > 0 && (digits.len() - at).is_multiple_of(3) && !out.ends_with('-') {
+            out.push(',');
+        }
+        out.push(digit);
+    }
+    out
+}

@@ -110,32 +110,6 @@ pub enum OperationKind {
 }
 
 impl OperationKind {
-    pub const ALL: [OperationKind; 23] = [
-        OperationKind::Read,
-        OperationKind::Write,
-        OperationKind::Scan,
-        OperationKind::Top,
-        OperationKind::Join,
-        OperationKind::Delete,
-        OperationKind::Increment,
-        OperationKind::Decrement,
-        OperationKind::Add,
-        OperationKind::Raise,
-        OperationKind::Replace,
-        OperationKind::Select,
-        OperationKind::SelectTop,
-        OperationKind::Range,
-        OperationKind::ReadForUpdate,
-        OperationKind::Begin,
-        OperationKind::Commit,
-        OperationKind::Abort,
-        OperationKind::Prepare,
-        OperationKind::Decide,
-        OperationKind::CommitPrepared,
-        OperationKind::AbortPrepared,
-        OperationKind::Status,
-    ];
-
     /// Returns whether this kind of operation modifies a row.
     pub fn is_write(self) -> bool {
         use OperationKind::{Add, Decrement, Delete, Increment, Raise, Replace, Write};

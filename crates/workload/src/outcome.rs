@@ -1,9 +1,12 @@
 //! The outcome of an operation, and the causes of failure.
 
 use serde::{Deserialize, Serialize};
+use strum::VariantArray as _;
 
 /// Why an operation did not succeed.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize, strum_macros::VariantArray,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum Cause {
     /// No response arrived before the timeout.
@@ -89,48 +92,7 @@ pub enum Cause {
 }
 
 impl Cause {
-    pub const ALL: [Cause; 40] = [
-        Cause::TimedOut,
-        Cause::Overloaded,
-        Cause::ClientBusy,
-        Cause::TooFewReplicas,
-        Cause::NotPrimary,
-        Cause::Restoring,
-        Cause::StaleMap,
-        Cause::NoPrimary,
-        Cause::LeaseLost,
-        Cause::RowLocked,
-        Cause::DeadlinePassed,
-        Cause::CircuitOpen,
-        Cause::PoolTimedOut,
-        Cause::BufferGivenUp,
-        Cause::ReplicaBehind,
-        Cause::RunEnded,
-        Cause::ConditionFailed,
-        Cause::BallotLost,
-        Cause::TooManySiblings,
-        Cause::UnknownField,
-        Cause::TooManyConnections,
-        Cause::ConnectionRefused,
-        Cause::ConnectionReset,
-        Cause::NoBackend,
-        Cause::NotEnoughReplicas,
-        Cause::NoSuchRow,
-        Cause::DuplicateKey,
-        Cause::OutOfRange,
-        Cause::Deadlock,
-        Cause::SerializationFailure,
-        Cause::TransactionLost,
-        Cause::CrossShard,
-        Cause::PartialCommit,
-        Cause::CompensationFailed,
-        Cause::Aborted,
-        Cause::RequirementFailed,
-        Cause::RateLimited,
-        Cause::Throttled,
-        Cause::ServerError,
-        Cause::StaleToken,
-    ];
+    pub const ALL: [Cause; Cause::VARIANTS.len()] = *Cause::VARIANTS.first_chunk().unwrap();
 
     /// Returns whether the cause is a deliberate rejection, which counts as an answer. Load shedding counts
     /// as a failure instead.

@@ -80,7 +80,7 @@ impl Follower for Journal {
         let tried = self.known.get(&fingerprint(&(self.quest, job)))?;
         // A run that broke the promise is always repeated, so that no reported break relies on the file
         // alone.
-        (!tried.standing.is_broken).then(|| Done::Tried(tried.clone()))
+        (!tried.standing.is_broken).then(|| Done::Tried(Box::new(tried.clone())))
     }
 
     fn hear(&mut self, search: &Search, job: &Job, done: &Done) {

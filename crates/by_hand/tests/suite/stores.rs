@@ -2,8 +2,8 @@
 
 use crate::designs::{ring, store};
 use faultline_by_hand::fitting::fit;
+use faultline_by_hand::play;
 use faultline_by_hand::playback::Played;
-use faultline_by_hand::stores::play;
 use faultline_session::run::ScriptPlayer;
 use serde_json::{Value, json};
 
@@ -13,10 +13,11 @@ fn drawn(design: &Value) -> (Played, Value, String) {
         "version": 1, "name": "by-hand", "title": "By hand", "clusters": [{"design": design}],
         "script": {"rows": [["honey", 1], ["tea", 2]], "steps": [["ada", "write", "honey", 3], ["ada", "write", "tea", 4]]},
     }));
-    let (mut playback, stores) = play(&mut ScriptPlayer::default(), scenario).unwrap();
+    let mut playback = play(&mut ScriptPlayer::default(), scenario).unwrap();
     let design = playback.designs.remove(0);
-    let drawing = format!("{:?}", stores[0].draw(&fit(&design, (840.0, 420.0)).geometry));
-    (design, json!(stores[0]), drawing)
+    let drawing = format!("{:?}", design.stores.draw(&fit(&design, (840.0, 420.0)).geometry));
+    let stores = json!(design.stores);
+    (design, stores, drawing)
 }
 
 fn holders(design: &Played, key: &str) -> Vec<usize> {

@@ -3,11 +3,10 @@
 use crate::sample_operations::{acknowledged, done};
 use faultline_check::calls::{self, Call, Function, Value};
 use faultline_check::history::Operation;
-use faultline_check::ledger::{Ledger, Lost};
 use faultline_check::sessions::{Broken, Sessions, Versions};
 use faultline_check::split::{self, Store, WriteOutcome};
 use faultline_check::staleness::{AcknowledgedWrites, WRITES_REMEMBERED};
-use faultline_check::views::{Compared, ViewCounts};
+use faultline_check::views::{Compared, Followed, ViewCounts};
 use faultline_check::violation::{self, Violation, Witness};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::client_event::Completed;
@@ -164,14 +163,6 @@ fn only_what_began_after_an_answer_can_go_back_behind_it() {
     assert_eq!(sessions.broken.monotonic_reads, 1);
 }
 
-#[test]
-fn what_is_neither_kept_nor_lost_nor_in_conflict_was_overwritten() {
-    let lost = Lost { failover: 1, last_write_wins: 2, tombstone: 4, replicas: 8 };
-    assert_eq!(lost.all(), 15);
-    let ledger = Ledger::new(100, 20, 30, lost);
-    assert_eq!((ledger.kept, ledger.conflicted, ledger.lost, ledger.overwritten), (20, 30, lost, 35));
-}
-
 fn read_of(client: u32, at: u64, write: u64, version: u64) -> Completed {
     let value = if version == 0 { 0 } else { OperationId::new(1, write).0 };
     done(client, at, OperationKind::Read, 7, value, version)
@@ -314,24 +305,27 @@ fn views_are_missing_overdue_or_too_many_by_video_and_window() {
     ask(1, 5, Outcome::Failed(Cause::Overloaded), false);
     ask(1, 15, Outcome::Unknown(Cause::TimedOut), false);
     assert_eq!(views.taken(), 2);
-    let none = views.compare(SimTime(15), SimTime(10), |_, _| 0);
+    let unknown = Followed { uncounted: 0, distinct: u32::MAX };
+    let none = views.compare_followed(SimTime(15), SimTime(10), |_, _| (0, unknown));
     assert_eq!(none, Compared { taken: 2, missing: 2, overdue: 1, ..Compared::default() });
-    assert_eq!(views.compare(SimTime(15), SimTime(20), |_, _| 0).overdue, 2);
-    assert_eq!(views.compare(SimTime(15), SimTime(9), |_, _| 0).overdue, 0);
-    let all = views.compare(SimTime(15), SimTime(20), |video, window| u64::from((video, window) != (1, 0)));
+    assert_eq!(views.compare_followed(SimTime(15), SimTime(20), |_, _| (0, unknown)).overdue, 2);
+    assert_eq!(views.compare_followed(SimTime(15), SimTime(9), |_, _| (0, unknown)).overdue, 0);
+    let all = views.compare_followed(SimTime(15), SimTime(20), |video, window| {
+        (u64::from((video, window) != (1, 0)), unknown)
+    });
     assert_eq!(
         all,
         Compared { taken: 2, counted: 3, ..Compared::default() },
         "nobody knows of the one that timed out"
     );
-    let twice = views.compare(SimTime(15), SimTime(20), |_, _| 2);
+    let twice = views.compare_followed(SimTime(15), SimTime(20), |_, _| (2, unknown));
     assert_eq!((twice.counted, twice.excess), (8, 1 + 1 + 2 + 1));
     views.put_aside(0, SimTime(5));
-    let dead = views.compare(SimTime(5), SimTime(0), |_, _| 0);
+    let dead = views.compare_followed(SimTime(5), SimTime(0), |_, _| (0, unknown));
     assert_eq!((dead.missing, dead.dead), (0, 1), "later windows are not looked at");
     // What comes after the last window counts in it.
     views.put_aside(1, SimTime(35));
-    assert_eq!(views.compare(SimTime(35), SimTime(0), |_, _| 0).dead, 2);
+    assert_eq!(views.compare_followed(SimTime(35), SimTime(0), |_, _| (0, unknown)).dead, 2);
 }
 
 /// Builds an acknowledged write that lasts one nanosecond.

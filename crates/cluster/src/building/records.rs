@@ -138,11 +138,6 @@ impl Records {
             .unwrap_or_default()
     }
 
-    /// Whether any row is written to another store besides its source of truth.
-    pub fn has_copies(&self) -> bool {
-        self.copies.iter().any(|copies| !copies.is_empty())
-    }
-
     /// Returns the part index of a row's source of truth. `None` if the row has none, or is stored as sums.
     pub fn of(&self, key: KeyId) -> Option<usize> {
         // All views of a counting service are in one store.

@@ -310,6 +310,5 @@ impl Aggregator {
 fn with_other_faults((Tally { cause, .. }, others): (Tally, OtherFaults)) -> Cause {
     let major = others.into_iter().filter(|(_, count)| 2 * count > cause.count);
     let other_faults = Vec::from_iter(major.map(|(other, _)| other));
-    let accessory = other_faults.iter().find(|(_, role)| *role == Role::Necessary).map(|(fault, _)| *fault);
-    Cause { other_faults, accessory, ..cause }
+    Cause { other_faults, ..cause }
 }

@@ -142,8 +142,6 @@ pub struct Cause {
     pub fault: Option<usize>,
     /// Other faults that are equally responsible, by index, each with its role.
     pub other_faults: Vec<(usize, Role)>,
-    /// The first of `other_faults` without which the harm would not have happened.
-    pub accessory: Option<usize>,
     /// The root cause: the node at which the harm began, and what was wrong with it. For failed or slow requests, it is
     /// diagnosed from the critical path of the first one that was traced.
     pub root: RootCause,
@@ -235,7 +233,6 @@ impl Finding {
             mechanism,
             fault,
             other_faults: Vec::new(),
-            accessory: None,
             root,
             nodes,
             peer,

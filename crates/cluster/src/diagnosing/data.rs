@@ -290,7 +290,7 @@ impl Diagnosis<'_> {
                 }
                 WrongData::CopyRepeats
                     if self.last_fault(&write_path, at).is_none()
-                        && self.view.node(node).has_expired_deliveries() =>
+                        && self.view.node(node).gauges().expired_deliveries > Some(0) =>
                 {
                     found(Mechanism::AcknowledgementTimeout)
                 }

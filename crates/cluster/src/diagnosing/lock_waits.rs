@@ -11,24 +11,16 @@ const IDLE_MIN: SimDuration = SimDuration::from_ms(200);
 
 /// The reason why transactions wait for locks that will not be released soon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StuckLocks {
+pub(super) enum StuckLocks {
     /// Transactions wait for each other across shards, so no single server can detect the deadlock.
     DeadlockAcrossShards,
     /// Transactions at this server wait for a lock holder whose client has gone silent.
     Idle(NodeId),
 }
 
-pub(crate) fn stuck_locks(view: ClusterView<'_>) -> Option<StuckLocks> {
-    stuck_locks_among(view, |_| true)
-}
-
 /// Returns why transactions at `server` are stuck waiting for locks: a cross-shard deadlock, or an idle lock holder.
 /// Returns `None` if neither applies.
 pub(super) fn stuck_locks_at(view: ClusterView<'_>, server: NodeId) -> Option<StuckLocks> {
-    stuck_locks_among(view, |node| node == server)
-}
-
-fn stuck_locks_among(view: ClusterView<'_>, is_wanted: impl Fn(NodeId) -> bool) -> Option<StuckLocks> {
     let idle_since = SimTime(view.world.now().0.saturating_sub(IDLE_MIN.0));
     let mut waits: BTreeMap<TransactionId, (TransactionId, NodeId)> = BTreeMap::new();
     let mut idle = Vec::new();
@@ -42,7 +34,7 @@ fn stuck_locks_among(view: ClusterView<'_>, is_wanted: impl Fn(NodeId) -> bool) 
     let chain = |first: &(TransactionId, NodeId)| {
         std::iter::successors(Some(*first), |(holder, _)| waits.get(holder).copied()).take(waits.len())
     };
-    let reached = BTreeSet::from_iter(waits.values().filter(|(_, node)| is_wanted(*node)).flat_map(chain));
+    let reached = BTreeSet::from_iter(waits.values().filter(|(_, node)| *node == server).flat_map(chain));
     let closes_cycle = |(first, edge): (&TransactionId, &(TransactionId, NodeId))| {
         reached.contains(edge)
             && chain(edge).skip_while(|(_, node)| *node == edge.1).any(|(holder, _)| holder == *first)

@@ -15,7 +15,7 @@ pub mod cause;
 mod data;
 pub mod end;
 mod lag;
-pub mod lock_waits;
+mod lock_waits;
 pub(crate) mod necessity;
 mod node_history;
 mod outages;

@@ -22,11 +22,6 @@ pub(crate) fn outage_of(view: ClusterView, node: NodeId) -> Option<Trouble> {
     }
 }
 
-/// Returns why a running node refuses requests immediately, or `None` if it does not.
-pub(crate) fn refusals_of(view: ClusterView, node: NodeId) -> Option<Trouble> {
-    view.node(node).refusal(view.now()).map(trouble_of)
-}
-
 /// Whether a network cut separates a node from a caller or a peer.
 pub(crate) fn is_cut_off(view: ClusterView, node: NodeId) -> bool {
     // Users ask the nearest region, and do not need the others.

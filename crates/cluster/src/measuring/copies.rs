@@ -4,11 +4,13 @@ use super::writes::Writes;
 use faultline_engine::SimTime;
 
 /// The current state of a derived copy: how many writes it has applied, awaits and lacks.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, serde::Serialize)]
 pub struct CopyNow {
+    #[serde(skip)]
     pub part: usize,
     /// Index in the design of what feeds this derived copy: a database with change data capture, or workers.
     /// `None` for a search index, a third-party provider, or dual writes.
+    #[serde(skip)]
     pub via: Option<usize>,
     /// Numbers of writes that the copy has applied, that are in transit, and that will never arrive or were
     /// lost by the copy.

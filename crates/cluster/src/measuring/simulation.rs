@@ -5,7 +5,7 @@
 use super::injected::InjectedFault;
 use super::operator::Operator;
 use super::replication;
-use super::tap::OpenTap;
+use super::tap::Tap;
 use super::watcher::Watcher;
 use super::writes::Writes;
 use crate::building::blueprint::Blueprint;
@@ -39,7 +39,7 @@ pub(crate) struct Simulation {
     pub(super) blueprint: Rc<Blueprint>,
     pub watcher: Watcher,
     /// The message capture. `None` unless messages are being captured.
-    pub tap: Option<OpenTap>,
+    pub tap: Option<Box<Tap>>,
     /// The observer that lists or traces requests, during a replay.
     tracing: Option<(Box<faultline_trace::Recorder>, TracingStep)>,
     /// The messages that a script holds back, each with its receiver.

@@ -67,54 +67,13 @@ pub struct Tap {
     pub left_out: u64,
 }
 
-/// A message capture that is in progress.
-#[derive(Clone)]
-pub struct OpenTap {
-    tap: Box<Tap>,
-}
-
-impl OpenTap {
-    pub fn new(wanted: Wanted) -> OpenTap {
-        OpenTap { tap: Box::new(Tap { wanted, ..Tap::default() }) }
-    }
-
-    /// Processes and captures all events up to and including `until`.
-    pub fn run_until(
-        &mut self,
-        world: &mut World<Role>,
-        until: SimTime,
-        mut observe: impl FnMut(SimTime, NodeId, Output),
-    ) {
-        self.tap.run_until(world, until, &mut observe);
+impl Tap {
+    pub fn new(wanted: Wanted) -> Tap {
+        Tap { wanted, ..Tap::default() }
     }
 
     /// Processes and captures one event.
     pub fn step(&mut self, world: &mut World<Role>, observe: &mut dyn FnMut(SimTime, NodeId, Output)) {
-        self.tap.step(world, observe);
-    }
-
-    /// Ends the capture, and returns the captured messages and operations.
-    pub fn close(mut self, world: &World<Role>) -> Tap {
-        self.tap.close(world);
-        *self.tap
-    }
-}
-
-impl Tap {
-    /// Processes and captures all events up to and including `until`.
-    fn run_until(
-        &mut self,
-        world: &mut World<Role>,
-        until: SimTime,
-        observe: &mut dyn FnMut(SimTime, NodeId, Output),
-    ) {
-        while world.next_event_time().is_some_and(|time| time <= until) {
-            self.step(world, observe);
-        }
-        world.run_until(until, &mut |now, node, output| observe(now, node, output));
-    }
-
-    fn step(&mut self, world: &mut World<Role>, observe: &mut dyn FnMut(SimTime, NodeId, Output)) {
         let arrival = self.next_arrival(world);
         let is_stopped = arrival.as_ref().is_some_and(|journey| journey.is_stopped);
         arrival.into_iter().for_each(|journey| self.keep(journey));
@@ -129,7 +88,7 @@ impl Tap {
     }
 
     /// Adds the operations and messages that are still in flight to the capture.
-    fn close(&mut self, world: &World<Role>) {
+    pub fn close(&mut self, world: &World<Role>) {
         let open = world.node_ids().flat_map(|node| describe::node(world.process(node)).open_operations());
         let open = open.map(|done| operation(&done, None));
         open.for_each(|open| self.keep_operation(open));

@@ -4,7 +4,8 @@ use faultline_engine::NodeId;
 use faultline_workload::operation::Cause;
 
 /// What is wrong with a node.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum_macros::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Trouble {
     /// The node's machine is dead.
     Dead,
@@ -61,30 +62,7 @@ pub enum Trouble {
 impl Trouble {
     /// Returns the identifier that reports use for this kind of trouble.
     pub fn name(self) -> &'static str {
-        match self {
-            Trouble::Dead => "dead",
-            Trouble::Killed => "killed",
-            Trouble::Starting => "starting",
-            Trouble::Paused => "paused",
-            Trouble::CutOff { .. } => "cut_off",
-            Trouble::BadLink { .. } => "bad_link",
-            Trouble::Slow => "slow",
-            Trouble::Full => "full",
-            Trouble::CatchingUp => "catching_up",
-            Trouble::RetryStorm => "retry_storm",
-            Trouble::NoRoom => "no_room",
-            Trouble::HotRow => "hot_row",
-            Trouble::TableLock => "table_lock",
-            Trouble::Errors => "errors",
-            Trouble::Cold => "cold",
-            Trouble::LeavesOut { .. } => "leaves_out",
-            Trouble::Restoring => "restoring",
-            Trouble::ScaledIn => "scaled_in",
-            Trouble::NoPrimary => "no_primary",
-            Trouble::TooSlow => "too_slow",
-            Trouble::Conflicts => "conflicts",
-            Trouble::Refuses(_) => "refuses",
-        }
+        self.into()
     }
 
     /// Whether this trouble is a form of overload, which another node's trouble can cause.

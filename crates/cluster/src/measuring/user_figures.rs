@@ -8,7 +8,7 @@ use faultline_workload::client_event::Completed;
 const WINDOW: SimDuration = SimDuration::from_ms(1_000);
 
 /// Counts and latencies of the completed requests of one *Users* part.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, serde::Serialize)]
 pub struct UserFigures {
     pub requests: u64,
     /// Number of requests that failed or got no answer. A rejection counts as an answer.

@@ -210,7 +210,6 @@ impl Watcher {
         let Some(Writes { ledger, .. }) = self.writes.as_deref() else { return };
         self.recorder.counts.lost_writes = ledger.lost();
         self.recorder.counts.split_brain_writes = ledger.lost_by(LossCause::ReplacedPrimary);
-        self.recorder.lost_at_birth = by_rule(ledger, &self.blueprint);
     }
 
     #[cold]

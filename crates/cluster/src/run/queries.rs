@@ -3,7 +3,6 @@
 use super::{Bucket, ClusterRun};
 use crate::building::blueprint::Blueprint;
 use crate::diagnosing::blame::Blamed;
-use crate::diagnosing::lock_waits::{self, StuckLocks};
 use crate::diagnosing::status;
 use crate::measuring::capacity::Capacity;
 use crate::measuring::flows::{Flow, Flows};
@@ -167,11 +166,6 @@ impl ClusterRun {
         summary::open_operations(self.view())
     }
 
-    /// Whether all rows are replicated counters.
-    pub fn has_counters(&self) -> bool {
-        self.blueprint().design.has_counters()
-    }
-
     /// The value of a row at its primary, or merged over all replicas and hints of a ring. `None` if there is no such row.
     pub fn final_value(&self, key: KeyId) -> Option<Number> {
         script::final_value(self.view(), key)
@@ -211,11 +205,6 @@ impl ClusterRun {
             && seen.version == 0
             && self.recorder().transactions.is_some()
             && self.blueprint().is_in_database(done.key)
-    }
-
-    /// Why transactions wait for locks that will not be released soon, if any do.
-    pub fn stuck_locks(&self) -> Option<StuckLocks> {
-        lock_waits::stuck_locks(self.view())
     }
 }
 
@@ -336,11 +325,6 @@ impl ClusterRun {
         self.bill().parts()
     }
 
-    /// The total time for which the workers of a counting service were switched off.
-    pub fn off_time(&self, now: SimTime) -> SimDuration {
-        self.bill().off_time(now)
-    }
-
     /// The incidents that nodes reported and that need a human operator.
     pub fn reported_incidents(&self) -> Incidents {
         let of_parts = self.simulation.watcher.stores.iter().map(|store| store.incidents.counts());
@@ -425,11 +409,6 @@ impl ClusterRun {
     /// The machines that autoscalers have stopped or not yet started.
     pub fn stopped_nodes(&self) -> Vec<NodeId> {
         self.view().stopped_nodes()
-    }
-
-    /// Why a running node refuses requests.
-    pub fn refusals_of(&self, node: NodeId) -> Option<Trouble> {
-        status::refusals_of(self.view(), node)
     }
 
     /// Whether a network cut separates a node from a caller or a peer.

@@ -88,17 +88,11 @@ impl ClusterRun {
         self.write_ledger().map(|ledger| ledger.balance(self.world().now()))
     }
 
-    /// Returns the [`balance`](Self::balance) of writes without waiting and expired writes, and with lost
-    /// writes grouped by cause.
+    /// Returns the [`balance`](Self::balance) of writes, with lost writes grouped by cause.
     pub fn ledger(&self) -> Option<Ledger> {
-        let Balance { acknowledged, kept, overwritten, conflicted, .. } = self.balance()?;
-        Some(Ledger {
-            acknowledged,
-            kept,
-            overwritten,
-            conflicted,
-            lost: by_rule(self.write_ledger()?, self.blueprint()),
-        })
+        let Balance { acknowledged, kept, overwritten, conflicted, waiting, expired, .. } = self.balance()?;
+        let lost = by_rule(self.write_ledger()?, self.blueprint());
+        Some(Ledger { acknowledged, kept, overwritten, conflicted, waiting, expired, lost })
     }
 
     /// Returns the number of writes that the ledger currently tracks individually.

@@ -14,7 +14,7 @@ use faultline_scenario::design::Design;
 use faultline_scenario::parse::parse;
 use faultline_sql::binlog::Position;
 use faultline_sql::config_service::ConfigService;
-use faultline_sql::config_service::agreement::{ConfigState, Member};
+use faultline_sql::config_service::{member::Member, state::ConfigState};
 use faultline_sql::event::{SqlEvent, SqlTimer, SqlToken};
 use faultline_sql::message::{CLASS_CONTROL, Pong, SqlMessage};
 use faultline_sql::record::{ConfigDisk, ConfigRecord, SqlRecord};

@@ -199,7 +199,7 @@ fn run(seed: u64, faults: &[Scheduled], end_ms: u64) -> Fingerprint {
 
 fn ignore(_: SimTime, _: NodeId, _: Heard) {}
 
-fn exponential(rate_per_ms: f64) -> Distribution {
+pub fn exponential(rate_per_ms: f64) -> Distribution {
     Distribution::Exponential(Exponential { rate_per_ms })
 }
 

@@ -4,8 +4,8 @@
 //! Messages between the probes take one millisecond, so most times here are exact. Expectations are written
 //! as (milliseconds, observation).
 
+use super::engine_determinism::exponential;
 use crate::probe::{Laboratory, Note, Say, Seen, note};
-use faultline_engine::distribution::Exponential;
 use faultline_engine::fault::GROUP_NONE;
 use faultline_engine::network::STALLED_MESSAGES_MAX;
 use faultline_engine::process::LOCAL_EPOCH_NS;
@@ -38,15 +38,11 @@ fn millisecond() -> NetworkSpec {
     network(Distribution::constant_ms(1.0))
 }
 
-fn exponential(rate_per_ms: f64) -> Distribution {
-    Distribution::Exponential(Exponential { rate_per_ms })
-}
-
-fn ms(ms: u64) -> SimDuration {
+pub fn ms(ms: u64) -> SimDuration {
     SimDuration::from_ms(ms)
 }
 
-fn served_in(number: u32, service_ms: u64) -> Note {
+pub fn served_in(number: u32, service_ms: u64) -> Note {
     Note { service: ms(service_ms), ..note(Transport::Pooled, number) }
 }
 

@@ -2,25 +2,19 @@
 //!
 //! Messages between the probes take one millisecond.
 
-use crate::probe::{Laboratory, Note, Say, Seen, note};
+use super::engine_faults::ms;
+use super::engine_faults::served_in;
+use crate::probe::{Laboratory, Note, Say, Seen};
 use faultline_engine::machine::WORK_WAITING_MAX;
-use faultline_engine::{FaultKind, NodeId, SimDuration, Transport};
+use faultline_engine::{FaultKind, NodeId};
 use faultline_test_worlds::small_world::machine;
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 
 /// Builds two probes, A and B, with one core each.
-fn two_probes() -> Laboratory {
+pub fn two_probes() -> Laboratory {
     Laboratory::new(vec![machine("a", 1, 100), machine("b", 1, 100)])
-}
-
-fn ms(ms: u64) -> SimDuration {
-    SimDuration::from_ms(ms)
-}
-
-fn served_in(number: u32, service_ms: u64) -> Note {
-    Note { service: ms(service_ms), ..note(Transport::Pooled, number) }
 }
 
 fn waits_ms(lab: &Laboratory, node: NodeId) -> Vec<f64> {

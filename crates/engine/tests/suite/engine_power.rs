@@ -3,20 +3,13 @@
 //!
 //! Messages between the probes take one millisecond.
 
+use super::engine_faults::ms;
+use super::engine_machine::two_probes;
 use crate::probe::{Laboratory, Note, Say, Seen, note};
 use faultline_engine::{FaultKind, NodeId, SimDuration, SimTime, Transport};
-use faultline_test_worlds::small_world::machine;
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
-
-fn two_probes() -> Laboratory {
-    Laboratory::new(vec![machine("a", 1, 100), machine("b", 1, 100)])
-}
-
-fn ms(ms: u64) -> SimDuration {
-    SimDuration::from_ms(ms)
-}
 
 fn pooled(number: u32) -> Note {
     note(Transport::Pooled, number)

@@ -5,9 +5,8 @@
 //! than `sqrt(ln(2 / alpha) / (2 n))` only with probability `alpha`. Counts must lie within
 //! [`ERRORS_ALLOWED`] binomial standard errors.
 
-use faultline_engine::distribution::{
-    Exponential, Lognormal, NESTING_MAX, PARTS_MAX, Pareto, Part, Shifted, TIME_MS_MAX,
-};
+use super::engine_determinism::exponential;
+use faultline_engine::distribution::{Lognormal, NESTING_MAX, PARTS_MAX, Pareto, Part, Shifted, TIME_MS_MAX};
 use faultline_engine::random::{mix, name_hash};
 use faultline_engine::{Distribution, DistributionError, Purpose, SimDuration, SimTime, Stream};
 use proptest::prelude::*;
@@ -468,10 +467,6 @@ fn normal_below(x: f64) -> f64 {
 
 fn unit(bits: u64) -> f64 {
     (bits >> 11) as f64 / (1_u64 << 53) as f64
-}
-
-fn exponential(rate_per_ms: f64) -> Distribution {
-    Distribution::Exponential(Exponential { rate_per_ms })
 }
 
 fn pareto(scale_ms: f64, shape: f64) -> Distribution {

@@ -10,7 +10,8 @@
 //! the published value, which is unbiased. So that a noisy test cannot pass trivially, each test also limits
 //! the width of those four standard errors relative to the published figure.
 
-use faultline_engine::distribution::{Exponential, Lognormal, Pareto, Part};
+use super::engine_determinism::exponential;
+use faultline_engine::distribution::{Lognormal, Pareto, Part};
 use faultline_engine::machine::CORES_UNLIMITED;
 use faultline_engine::random::name_hash;
 use faultline_engine::{
@@ -626,10 +627,6 @@ fn quorum(
         world.step(&mut |_, _, finish: Finish| samples.push(finish.sojourn.as_ms_f64()));
     }
     samples
-}
-
-fn exponential(rate_per_ms: f64) -> Distribution {
-    Distribution::Exponential(Exponential { rate_per_ms })
 }
 
 /// Returns a network whose only delays are the given per-class ones.

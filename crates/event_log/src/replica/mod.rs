@@ -32,8 +32,8 @@ use crate::message::LogHost;
 use crate::settings::{Log, Sync};
 use faultline_engine::custody::{Release, Report};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
-use faultline_raft::{AppendEntries, Message, Raft, Settings, Synced};
 pub use faultline_raft::{Election, Role};
+use faultline_raft::{Message, Raft, Settings, Synced};
 use std::rc::Rc;
 
 /// A batch in the log, with its base offset.
@@ -46,8 +46,6 @@ pub struct Stored {
 
 /// A Raft message between the replicas of a partition.
 pub type ReplicaMessage = Message<Dropped>;
-pub type Append = AppendEntries<Dropped>;
-
 /// How often a replica applies the retention limits.
 const RETAIN_EVERY: SimDuration = SimDuration::from_ms(1_000);
 /// Number of election time-outs for which the preferred replica must keep up before it gets the leadership

@@ -10,7 +10,7 @@ fn judge(input: &Input, answer: &str) -> Option<bool> {
     field.judge(&Answers::from([("field".into(), answer.into())])).ok()
 }
 
-fn solution(exercise: &Exercise) -> Answers {
+pub fn solution(exercise: &Exercise) -> Answers {
     exercise.fields.iter().map(|field| (field.id.clone(), field.solution())).collect()
 }
 

@@ -1,12 +1,9 @@
 //! Successors give part marks, and the released kinds keep their grades.
 
+use super::answers::solution;
 use crate::samples;
 use faultline_exercise::answer::Input;
-use faultline_exercise::{Answers, Exercise, KINDS, Kind, Level};
-
-fn solution(exercise: &Exercise) -> Answers {
-    exercise.fields.iter().map(|field| (field.id.clone(), field.solution())).collect()
-}
+use faultline_exercise::{Answers, KINDS, Kind, Level};
 
 #[test]
 fn a_successor_has_the_case_and_the_answers_of_its_predecessor() {

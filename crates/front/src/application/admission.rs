@@ -84,7 +84,6 @@ impl Application {
             return;
         }
         if self.errors > 0.0 && ctx.random().chance(self.errors) {
-            self.erred_at = Some(ctx.monotonic());
             return ctx.send(client, Response::failed(request.id, Cause::ServerError));
         }
         if self.is_at_capacity() || self.sheds(&request, steps.as_ref()) {

@@ -71,7 +71,7 @@ use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_call::retry::{RetryBudget, RetryDecision, backoff, judge};
 use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
-use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
 use faultline_workload::operation::{
     Cause, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response, Selected, ServedBy,
 };
@@ -183,8 +183,6 @@ pub struct Application {
     reported_busy: Option<SimDuration>,
     /// The fraction of requests that an injected fault makes fail, from 0 to 1.
     pub errors: f64,
-    /// The time when an injected error last failed a request.
-    pub(crate) erred_at: Option<SimTime>,
     /// The result rows of the response being handled, if it has any.
     selected: Option<Selected>,
     /// The per-shard results of the response being handled, if it answers a multi-shard commit.
@@ -233,7 +231,6 @@ impl Application {
             unreported: 0,
             reported_busy: None,
             errors: 0.0,
-            erred_at: None,
             executions: BTreeMap::new(),
             paused: 0,
             pins: BTreeMap::new(),

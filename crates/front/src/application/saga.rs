@@ -70,11 +70,6 @@ impl SagaLog {
 }
 
 impl Application {
-    /// Returns the number of requests whose instruction lists the service is executing.
-    pub fn programs(&self) -> usize {
-        self.executions.len()
-    }
-
     pub(super) fn log_saga<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         let operation = self.executions[&id].operation();
         let is_of_database = self.semantics_of(operation.key) == Semantics::Database;

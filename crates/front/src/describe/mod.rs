@@ -118,12 +118,7 @@ impl Describe for Application {
     }
 
     fn gauges(&self) -> Gauges {
-        Gauges {
-            in_flight: Some(self.in_flight()),
-            call_retries: Some(self.retries()),
-            erred_at: self.erred_at,
-            ..Gauges::default()
-        }
+        Gauges { in_flight: Some(self.in_flight()), call_retries: Some(self.retries()), ..Gauges::default() }
     }
 
     fn pool(&self) -> Pool {
@@ -320,12 +315,9 @@ impl Describe for Queue {
         Gauges {
             messages: Some(self.messages().len()),
             dead_letters: Some(self.dead_letters()),
+            expired_deliveries: Some(self.expired()),
             ..Gauges::default()
         }
-    }
-
-    fn has_expired_deliveries(&self) -> bool {
-        self.expired() > 0
     }
 }
 

@@ -85,7 +85,6 @@ fn a_naive_candidate_who_leaves_everything_as_it_was_fails() {
     for name in ["read_ms_p99", "missing_views", "available"] {
         assert!(missed.contains(&name), "{name} is met; missed are {missed:?}");
     }
-    assert!(card.requirements.iter().all(|one| !one.was_asked));
     assert_eq!(card.not_asked.len(), 8, "{:?}", card.not_asked);
 }
 

@@ -1,7 +1,7 @@
 //! What goes into a SCORM package. `tests/browser/course.test.mjs` plays one.
 
 use faultline_learn::lesson::Lesson;
-use faultline_learn::scorm::{Files, LIST, PackError, pack};
+use faultline_learn::scorm::{Files, LIST, PackError, pack_with_pass_mark};
 use serde_json::json;
 use std::io::{Cursor, read_to_string};
 use zip::ZipArchive;
@@ -27,7 +27,7 @@ fn site() -> Files {
 }
 
 fn packed(name: &str, site: Files) -> Result<Vec<u8>, PackError> {
-    pack(name, &Lesson::parse(LESSON).expect("it is a lesson"), site)
+    pack_with_pass_mark(name, &Lesson::parse(LESSON).expect("it is a lesson"), site, None)
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::convergence::{Convergence, Goal, Mark};
-use faultline_measure::durability::PromotionHistory;
+use faultline_measure::durability::{ErrantList, PromotionHistory};
 use faultline_measure::transactions::{Effect, TransactionChecker};
 use faultline_sql::binlog::Position;
 use faultline_workload::operation::OperationId;
@@ -24,48 +24,34 @@ fn replicas_have_converged_when_the_last_goal_is_reached() {
 }
 
 #[test]
-fn a_promotion_loses_what_was_acknowledged_beyond_its_base_and_only_once() {
+fn a_promotion_loses_what_lies_beyond_its_base() {
     let version = |epoch, sequence| Position { epoch, sequence }.version();
-    let mut checker = PromotionHistory::new(2);
-    for sequence in 1..=5 {
-        assert!(!checker.acknowledged(0, version(1, sequence), 7));
-    }
-    assert_eq!(checker.promoted(1, 2, 0).0, 0, "another shard's");
-    assert_eq!(checker.promoted(0, 2, 3).0, 2, "4 and 5");
-    assert!(checker.acknowledged(0, version(1, 4), 7), "an old primary goes on");
-    assert!(!checker.acknowledged(0, version(1, 3), 7));
-    assert!(!checker.acknowledged(0, version(2, 4), 8));
-    assert_eq!(checker.promoted(0, 3, 3).0, 1, "that of epoch 2; those of epoch 1 are counted");
-    let mut moved = PromotionHistory::new(1);
-    for (sequence, key) in [(1, 7), (2, 8), (3, 7)] {
-        moved.acknowledged(0, version(1, sequence), key);
-    }
-    moved.moved(0, |key| key == 7);
-    assert_eq!(moved.promoted(0, 2, 0).0, 1, "key 7 is another shard's");
-    let mut early = PromotionHistory::new(1);
-    early.acknowledged(0, version(2, 9), 7);
-    assert_eq!(early.promoted(0, 2, 3).0, 0, "it was written by who is promoted");
-    let mut many = PromotionHistory::new(1);
-    for sequence in 1..=5_000 {
-        many.acknowledged(0, version(1, sequence), 7);
-    }
-    assert_eq!(many.promoted(0, 2, 0).0, 5_000);
+    let mut history = PromotionHistory::new(2);
+    assert!(!history.acknowledged(0, version(1, 5), 7));
+    history.began_epoch(1, 2, 0);
+    assert!(!history.is_lost(0, version(1, 5)), "another shard's");
+    history.began_epoch(0, 2, 3);
+    assert_eq!([3, 4, 5].map(|sequence| history.is_lost(0, version(1, sequence))), [false, true, true]);
+    assert!(history.acknowledged(0, version(1, 4), 7), "an old primary goes on");
+    assert!(!history.acknowledged(0, version(2, 4), 8));
+    history.began_epoch(0, 3, 3);
+    assert!(history.is_lost(0, version(2, 4)));
 }
 
 #[test]
 fn an_errant_transaction_says_whether_anybody_was_told_of_it() {
     let version = |sequence| Position { epoch: 1, sequence }.version();
-    let mut checker = PromotionHistory::new(1);
-    checker.acknowledged(0, version(1), 7);
-    checker.errant(NodeId(3), 0, version(1), 7);
-    checker.errant(NodeId(3), 0, version(2), 8);
-    let told: Vec<_> = checker.errant_transactions().collect();
+    let (mut history, mut errant) = (PromotionHistory::new(1), ErrantList::default());
+    history.acknowledged(0, version(1), 7);
+    errant.push(Some(0), (NodeId(3), 0, version(1), 7));
+    errant.push(Some(0), (NodeId(3), 0, version(2), 8));
+    let told: Vec<_> = errant.list(Some(&history)).collect();
     let what = |place: usize| {
         (told[place].node, told[place].position.sequence, told[place].key, told[place].acknowledged)
     };
     assert_eq!((told.len(), what(0), what(1)), (2, (NodeId(3), 1, 7, true), (NodeId(3), 2, 8, false)));
-    (3..=10_002).for_each(|sequence| checker.errant(NodeId(3), 0, version(sequence), 8));
-    assert_eq!(checker.errant_transactions().count(), 10_000, "the first ones are kept");
+    (3..=10_002).for_each(|sequence| errant.push(Some(0), (NodeId(3), 0, version(sequence), 8)));
+    assert_eq!(errant.list(Some(&history)).count(), 10_000, "the first ones are kept");
 }
 
 #[test]

@@ -26,8 +26,7 @@ use crate::{gallery, instance, presenter, route};
 use faultline_by_hand::edit;
 use faultline_by_hand::fitting::Fitted;
 use faultline_by_hand::playback::{Playback, ScriptPosition};
-use faultline_by_hand::stages::{Stage, StageWithStores};
-use faultline_by_hand::stores::Stores;
+use faultline_by_hand::stages::Stage;
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
 use faultline_learn::trial::resumed;
@@ -141,8 +140,6 @@ struct Open {
     /// The scenario, or `None` for the playback of a traced write.
     scenario: Option<Rc<Scenario>>,
     playback: Playback,
-    /// The shards and rings of each design. Empty for a traced write.
-    stores: Vec<Stores>,
     places: Vec<ScriptPosition>,
     place: ScriptPosition,
     /// The geometry of each design's diagram, fitted to the available space.
@@ -261,17 +258,11 @@ impl Component for ByHand {
             Act::Read(scenario) => self.begin(source, *scenario),
             Act::WorkerEvent(FromWorker::Told(answer)) => {
                 let Ok(Answer::Played(stage)) = postcard::from_bytes(&answer) else { return false };
-                let Ok(StageWithStores { stage, stores, .. }) = postcard::from_bytes(&stage) else {
-                    return false;
-                };
-                let is_shown = match stage {
-                    Stage::Whole(playback) => self.receive(source, playback, false),
-                    Stage::Results(playback) => self.receive(source, playback, true),
-                    Stage::Settled(playback) => self.complete(playback),
+                match postcard::from_bytes(&stage) {
+                    Ok(Stage::Whole(playback)) => self.receive(source, playback, false),
+                    Ok(Stage::Results(playback)) => self.receive(source, playback, true),
+                    Ok(Stage::Settled(playback)) => self.complete(playback),
                     _ => return false,
-                };
-                if let Some(open) = self.open.as_mut().filter(|_| is_shown) {
-                    open.stores = stores;
                 }
             }
             Act::WorkerEvent(FromWorker::Refused(why)) => (self.asked, self.problem) = (None, Some(why)),
@@ -449,9 +440,9 @@ impl ByHand {
         }
     }
 
-    /// Shows the playback that was asked for. Returns false if none was.
-    fn receive(&mut self, source: &Source, playback: Playback, is_settling: bool) -> bool {
-        let Some((scenario, arrival, can_undo)) = self.asked.take() else { return false };
+    /// Shows the playback that was asked for.
+    fn receive(&mut self, source: &Source, playback: Playback, is_settling: bool) {
+        let Some((scenario, arrival, can_undo)) = self.asked.take() else { return };
         self.is_settling = is_settling;
         let is_by_reader = self.open.is_some();
         if let Some(Open { scenario: Some(before), place, .. }) = self.open.take().filter(|_| can_undo) {
@@ -471,15 +462,13 @@ impl ByHand {
         if is_by_reader && let Source::Figure(props) = source {
             props.on_attempt.emit(self.attempt(&props.figure));
         }
-        true
     }
 
     /// Replaces the scenes so far with those of the whole run, and stays at the same scene.
-    fn complete(&mut self, playback: Playback) -> bool {
-        let Some(open) = self.open.take() else { return false };
+    fn complete(&mut self, playback: Playback) {
+        let Some(open) = self.open.take() else { return };
         self.is_settling = false;
         self.show(open.scenario, playback, Arrival::At(open.place));
-        true
     }
 
     /// Returns the reader's changes to a figure's settings and steps.
@@ -512,7 +501,6 @@ impl ByHand {
             first_statement: scenario.as_deref().and_then(faultline_by_hand::statements::first_statement),
             scenario,
             playback,
-            stores: Vec::new(),
             places,
             place,
             fitted: Vec::new(),

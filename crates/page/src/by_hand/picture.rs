@@ -6,7 +6,6 @@ use faultline_by_hand::geometry::{Curve, Point, Rect};
 pub use faultline_by_hand::marks::hue;
 use faultline_by_hand::marks::{self, chip, curve_path, person, server};
 use faultline_by_hand::playback::{Message, MessageState, Node, Played, Scene, Shown, Wait};
-use faultline_by_hand::stores::Stores;
 use faultline_texts::text;
 use yew::prelude::*;
 
@@ -27,13 +26,11 @@ pub(super) fn at((x, y): Point) -> String {
 pub fn picture(
     design: &Played,
     Fitted { geometry, shows_values, .. }: &Fitted,
-    stores: Option<&Stores>,
     scene: usize,
     aim: Option<&Callback<String>>,
     target: &str,
 ) -> Html {
-    let (scene, bounds) =
-        (&design.scenes[scene], stores.map_or(geometry.bounds, |stores| stores.bounds(geometry)));
+    let (scene, bounds) = (&design.scenes[scene], design.stores.bounds(geometry));
     let node = |(index, node): (usize, &Node)| {
         let (rect, shown) = (geometry.nodes[index], &scene.nodes[index]);
         if node.hue.is_some() {
@@ -54,7 +51,7 @@ pub fn picture(
         <svg role="img" aria-label={in_words(design, scene)} width={px(bounds.width)} height={px(bounds.height)}
             viewBox={format!("{:.1} {:.1} {:.1} {:.1}", bounds.left(), bounds.top(), bounds.width, bounds.height)}>
             <g>{ for links().map(|(index, (_, curve))| render(marks::link(curve, scene.cuts.contains(&index)))) }</g>
-            { for stores.map(|stores| render(stores.draw(geometry))) }
+            { render(design.stores.draw(geometry)) }
             <g>{ for design.nodes.iter().enumerate().map(node) }</g>
             <g>{ for scene.waits.iter().map(|own| wait(own, &geometry.nodes)) }</g>
             <g>{ for links().flat_map(|(_, (link, curve))| messages(scene, *link, curve)) }</g>

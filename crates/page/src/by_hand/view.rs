@@ -66,7 +66,7 @@ impl ByHand {
                 <div class="hand-design">
                     if designs.len() > 1 { <p class="name">{ faultline_texts::name(&design.name).to_string() }</p> }
                     <div class="hand-scroll" tabindex={(!open.fitted[index].fits).then_some("0")}>
-                        { picture(design, &open.fitted[index], open.stores.get(index), design.scene_at(open.place), aim.as_ref(), &self.target) }
+                        { picture(design, &open.fitted[index], design.scene_at(open.place), aim.as_ref(), &self.target) }
                     </div>
                     { logs(&design.scenes[design.scene_at(open.place)].groups, expire.as_ref()) }
                 </div>

@@ -12,6 +12,7 @@ mod stops;
 mod trails;
 
 use crate::picture::Cut;
+use crate::player::now_ms;
 use crate::shared::Shared;
 use crate::theme::{self, Colours};
 use clock::Clock;
@@ -187,8 +188,4 @@ fn tick(inner: &Rc<RefCell<Inner>>, now_ms: f64) {
     if let Some(on_drawn) = acknowledges {
         on_drawn.emit(());
     }
-}
-
-fn now_ms() -> f64 {
-    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
 }

@@ -5,7 +5,7 @@
 
 use super::post;
 use crate::in_later_part;
-use faultline_by_hand::stages::StageWithStores;
+use faultline_by_hand::stages::Stage;
 use faultline_by_hand::{self as by_hand, follow::follow};
 use faultline_challenge::attempt::{Attempt, design_in};
 use faultline_challenge::file::Challenge;
@@ -167,11 +167,10 @@ fn play(scenario: &str) -> Result<Search, ScenarioError> {
     PLAYER.with_borrow_mut(|player| player.begin(scenario))?;
     let mut is_first = true;
     Ok(Box::new(move || {
-        let stage =
-            PLAYER.with_borrow_mut(|player| StageWithStores::next(player, std::mem::take(&mut is_first)));
+        let stage = PLAYER.with_borrow_mut(|player| Stage::next(player, std::mem::take(&mut is_first)));
         // A later script that was refused may have taken the run with it.
         let Some(stage) = stage else { return (Answer::Played(Vec::new()).to_bytes(), true) };
-        (Answer::Played(stage.to_bytes()).to_bytes(), stage.stage.is_last())
+        (Answer::Played(stage.to_bytes()).to_bytes(), stage.is_last())
     }))
 }
 

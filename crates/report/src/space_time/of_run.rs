@@ -275,12 +275,6 @@ fn name(run: &ClusterRun, node: NodeId) -> String {
     run.world().body(node).name().to_string()
 }
 
-/// Formats a written value by its origin: `2#40` is the value that client 2 wrote in its 40th operation. A
-/// counter is shown as its count.
-pub fn value(run: &ClusterRun, value: u64) -> String {
-    written(value, run.has_counters())
-}
-
 /// Like [`value`], in a design that may keep counters beside other rows.
 pub(crate) fn value_of(run: &ClusterRun, key: KeyId, value: u64) -> String {
     written(value, run.blueprint().has_counters(key))

@@ -359,7 +359,7 @@ fn searches_find_a_write_after_the_next_refresh() {
 #[test]
 fn a_provider_refuses_calls_above_its_rate() {
     let report = draw("people>app app>db app>mail").set("mail", json!({"calls_per_s": 10})).run();
-    let applied = report.copies.unwrap().each[0].applied;
+    let applied = report.copies.unwrap().each[0].state.applied;
     assert!((90..=111).contains(&applied), "{applied}");
 }
 
@@ -543,7 +543,7 @@ fn a_region_is_not_owed_the_writes_that_it_took_itself() {
         .lasting(20_000)
         .fault(2_000, 30_000, json!({"crash": {"nodes": {"regions": ["east"]}}}))
         .run();
-    let waiting: Vec<u64> = report.copies.unwrap().each.iter().map(|copy| copy.waiting).collect();
+    let waiting: Vec<u64> = report.copies.unwrap().each.iter().map(|copy| copy.state.waiting).collect();
     assert!(waiting[0] > 400 && waiting[1] < 20, "{waiting:?}");
 }
 
@@ -552,7 +552,7 @@ fn writes_go_past_a_store_that_only_repeats_another_one() {
     let report = draw("people>app people>app2 app>db app2>db2 db>db2").run();
     let copies = report.copies.as_ref().unwrap();
     assert!(
-        copies.missing == 0 && copies.each[0].applied > 450 && handled(&report, "app2") > 100,
+        copies.missing == 0 && copies.each[0].state.applied > 450 && handled(&report, "app2") > 100,
         "{copies:?}"
     );
 }

@@ -27,11 +27,11 @@ fn loss_at_15_s() -> Value {
             "do": {"crash": {"nodes": {"nodes": ["mysql-1-1", "mysql-1-2"]}, "disk_lost": true}}}])
 }
 
-fn report(session: &Session) -> ClusterReport {
+pub fn report(session: &Session) -> ClusterReport {
     RunReport::of(session, None, None).clusters.remove(0)
 }
 
-fn told(session: &Session, key: &str) -> usize {
+pub fn told(session: &Session, key: &str) -> usize {
     session.narration().filter(|line| tells(&line.text, key)).count()
 }
 

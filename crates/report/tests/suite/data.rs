@@ -33,7 +33,7 @@ fn of(run: &Session) -> &ClusterRun {
     &run.clusters()[0]
 }
 
-fn report(session: &Session) -> Value {
+pub fn report(session: &Session) -> Value {
     serde_json::to_value(RunReport::of(session, None, None)).expect("it is JSON")["clusters"][0].clone()
 }
 

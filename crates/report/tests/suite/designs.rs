@@ -1,5 +1,6 @@
 //! Tests of drawn designs: minimal ones, and the effect of each part on the whole.
 
+use super::data::report;
 use faultline_cluster::role::Role;
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets::PRESETS;
@@ -23,10 +24,6 @@ fn drawn(workload: Value, parts: Value, wires: Value, faults: Value) -> Scenario
         "version": 1, "name": "drawn", "title": "Drawn", "duration_ms": 10_000, "workload": all, "faults": faults,
         "clusters": [{"design": {"name": "Mine", "parts": parts, "wires": wires}}]
     }))
-}
-
-fn report(session: &Session) -> Value {
-    serde_json::to_value(RunReport::of(session, None, None)).expect("it is JSON")["clusters"][0].clone()
 }
 
 /// Returns the counts of failed and unknown operations by cause.

@@ -20,7 +20,7 @@ fn losses(cluster: &ClusterReport) -> Vec<(f64, LossCause, u64)> {
     cluster.losses.iter().map(|loss| (loss.at_ms.floor(), loss.cause, loss.writes)).collect()
 }
 
-fn verdicts(report: &RunReport) -> Vec<Verdict> {
+pub fn verdicts(report: &RunReport) -> Vec<Verdict> {
     report.checks.iter().map(|check| check.verdict).collect()
 }
 

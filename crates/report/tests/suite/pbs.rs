@@ -7,6 +7,7 @@
 //! the heaviest tail) plus the run's standard error, which is `sqrt(p (1 - p) / n)` for a fraction of n
 //! reads.
 
+use super::backups::report;
 use faultline_content::presets;
 use faultline_engine::Distribution;
 use faultline_report::run_report::{ClusterReport, RunReport};
@@ -36,10 +37,6 @@ fn ring(scenario: &mut Scenario) -> &mut RingSection {
         ClusterSection::GossipRing(ring) => ring,
         _ => panic!("not a ring"),
     }
-}
-
-fn report(session: &Session) -> ClusterReport {
-    RunReport::of(session, None, None).clusters.remove(0)
 }
 
 fn consistent(cluster: &ClusterReport, at_ms: &str) -> f64 {

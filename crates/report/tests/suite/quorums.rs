@@ -1,8 +1,9 @@
 //! Tests of the ring's quorums and repair mechanisms, each on and off.
 
+use super::backups::report;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{Purpose, Stream};
-use faultline_report::run_report::{ClusterReport, RunReport};
+use faultline_report::run_report::RunReport;
 use faultline_ring::ring_node::RingNode;
 use faultline_scenario::parse::parse;
 use faultline_scenario::schema::Scenario;
@@ -31,10 +32,6 @@ fn scenario(ring: Value, workload: Value, faults: Value) -> Scenario {
 
 fn run(ring: Value, faults: Value) -> Session {
     runs::run(scenario(ring, json!({}), faults))
-}
-
-fn report(session: &Session) -> ClusterReport {
-    RunReport::of(session, None, None).clusters.remove(0)
 }
 
 fn nodes(run: &ClusterRun) -> Vec<&RingNode> {

@@ -40,7 +40,7 @@ fn crash(at_ms: u32, numbers: &[u8]) -> Value {
     json!({"at_ms": at_ms, "do": {"crash": {"nodes": servers(numbers)}}})
 }
 
-fn report_of(session: &Session) -> Value {
+pub fn report_of(session: &Session) -> Value {
     json!(RunReport::of(session, None, None).clusters[0])
 }
 

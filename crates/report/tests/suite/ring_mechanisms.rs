@@ -22,7 +22,7 @@ fn busy(session: &Session) -> [f64; 2] {
     })
 }
 
-fn reports(session: &Session) -> [ClusterReport; 2] {
+pub fn reports(session: &Session) -> [ClusterReport; 2] {
     RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
 }
 

@@ -1,19 +1,15 @@
 //! Tests the settings that make a ring behave like specific real systems, and those systems' defaults.
 
+use super::ring_mechanisms::reports;
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets;
 use faultline_engine::SimTime;
-use faultline_report::run_report::{ClusterReport, RunReport};
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
 use faultline_test_runs::only_store::OnlyStore;
 use faultline_test_runs::story::{tells, tells_with};
 use faultline_test_runs::{self as runs, merge};
 use serde_json::{Value, json};
-
-fn reports(session: &Session) -> [ClusterReport; 2] {
-    RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
-}
 
 /// Returns whether each of two clusters' narration has a line made from the given text key.
 fn told(session: &Session, key: &str) -> [bool; 2] {

@@ -1,8 +1,8 @@
 //! Changing the schema of a shard's table while it serves.
 
+use super::backups::told;
 use crate::resharding::{every_row_once, failed, run, scenario};
 use faultline_cluster::run::ClusterRun;
-use faultline_session::Session;
 use faultline_session::frames::fault_frames;
 use faultline_sql::mysql::MySql;
 use faultline_test_runs::story::{tells, tells_with};
@@ -25,10 +25,6 @@ fn cluster(schema_change: Value) -> Value {
 
 fn at_5_s() -> Value {
     json!([{"at_ms": 5000, "do": {"schema_change": {"shard": 1}}}])
-}
-
-fn told(session: &Session, key: &str) -> usize {
-    session.narration().filter(|line| tells(&line.text, key)).count()
 }
 
 #[test]

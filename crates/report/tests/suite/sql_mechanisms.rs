@@ -1,6 +1,7 @@
 //! Each mechanism of the sharded SQL cluster, on and off.
 
-use faultline_report::run_report::{ClusterReport, RunReport};
+use super::ring_mechanisms::reports;
+use faultline_report::run_report::ClusterReport;
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
 use faultline_test_runs as runs;
@@ -10,10 +11,6 @@ use serde_json::{Value, json};
 /// Runs two SQL clusters that differ only in the settings `on`, which the second one gets.
 fn pair(workload: Value, common: Value, on: Value, faults: Value, duration_ms: u32) -> Session {
     runs::pair("sharded_sql", workload, [common, on], faults, duration_ms)
-}
-
-fn reports(session: &Session) -> [ClusterReport; 2] {
-    RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
 }
 
 fn count(cluster: &ClusterReport, cause: &str) -> u64 {

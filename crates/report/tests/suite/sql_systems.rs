@@ -1,7 +1,8 @@
 //! Tests the behaviours of MySQL, Vitess, ProxySQL and Orchestrator, each on and off.
 
+use super::ring_mechanisms::reports;
 use faultline_content::presets;
-use faultline_report::run_report::{ClusterReport, RunReport};
+use faultline_report::run_report::RunReport;
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
 use faultline_sql::mysql::MySql;
@@ -36,10 +37,6 @@ fn crash(ms: Range<u32>, node: &str) -> Value {
 
 fn cut(ms: Range<u32>, one: &[&str], other: &[&str]) -> Value {
     json!({"at_ms": ms.start, "for_ms": ms.len(), "do": {"partition": {"groups": [{"nodes": one}, {"nodes": other}]}}})
-}
-
-fn reports(session: &Session) -> [ClusterReport; 2] {
-    RunReport::of(session, None, None).clusters.try_into().expect("two clusters")
 }
 
 /// Returns whether each of two clusters lost an acknowledged write.

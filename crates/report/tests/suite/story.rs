@@ -223,14 +223,10 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
             diverged_rows: 9,
             ..Default::default()
         }),
-        root_cause: Some(("It is full.".to_string(), String::new())),
         ..worse.clone()
     };
     let said = &ending([("A", "design", &twice)].into_iter()).designs[0].sentence;
-    assert!(
-        said.ends_with("failed or got no answer. The cause of these failures: It is full."),
-        "it is the cause of the failures: {said}"
-    );
+    assert!(said.ends_with("failed or got no answer."), "{said}");
     assert!(said.contains("on 3 writes") && said.contains("lack 77") && !said.contains("9 rows"), "{said}");
 
     let of_copies = |copies: CopyFigures, has_backlog: bool| {
@@ -251,8 +247,8 @@ fn a_run_ends_with_what_it_lost_and_one_thing_to_try() {
     let unasked = ending([("A", "design", &Figures::default())].into_iter());
     assert_eq!(unasked.designs[0].sentence, "No request was made.");
 
-    let root_cause = Some(("It is dead.".to_string(), "Add one.".to_string()));
-    let failed = Figures { ok: 9_000, failed: 1_000, root_cause, ..all_well.clone() };
+    let failure_advice = Some("Add one.".to_string());
+    let failed = Figures { ok: 9_000, failed: 1_000, failure_advice, ..all_well.clone() };
     assert_eq!(ending([("A", "design", &failed)].into_iter()).next, "Add one.");
 
     let one_of_many = Figures { ok: 9_999, unknown: 1, ..all_well.clone() };
@@ -295,7 +291,7 @@ fn a_backlog_is_told_at_the_end_and_on_a_terminal() {
         !ending.designs[0].is_good && ending.next.starts_with("At **Workers**: Run a second worker,"),
         "{ending:?}"
     );
-    let brief = faultline_report::brief::text(&report, &ending);
+    let brief = faultline_report::brief::explained(&session, &report, false);
     let waiting = report.clusters[0].writes_waiting.expect("there is a log");
     let said = [
         &format!("{waiting} acknowledged writes still wait"),
@@ -303,10 +299,10 @@ fn a_backlog_is_told_at_the_end_and_on_a_terminal() {
         "Is it right?",
         "Is it fast?",
         "What does it cost?",
-        "w crashed",
+        "Workers crashed",
     ];
     let places: Vec<Option<usize>> = said.iter().map(|words| brief.find(*words)).collect();
-    assert!(places[0].is_some() && places.is_sorted() && brief.lines().count() < 15, "{brief}");
+    assert!(places[0].is_some() && places.is_sorted() && brief.lines().count() <= 24, "one screen: {brief}");
 }
 
 #[test]

@@ -488,9 +488,7 @@ fn workers_write_the_copies_in_a_second_store() {
 fn deleting_a_deleted_row_is_neither_a_failure_nor_a_conflict() {
     let file = file(database(VIDEOS), &[("it", "DELETE FROM videos WHERE id = ?")], json!([]));
     let session = run(scenario(&file));
-    let (report, ending) =
-        (RunReport::of(&session, None, None), faultline_session::frames::ending_of(&session));
-    let text = faultline_report::brief::text(&report, &ending);
+    let text = faultline_report::brief::explained(&session, &RunReport::of(&session, None, None), false);
     assert!(text.contains("changed or deleted the row"), "{text}");
     assert!(!text.contains("the others") && !text.contains("too late"), "{text}");
 }

@@ -1,9 +1,10 @@
 //! Transactions under traffic: what each level allows, what survives faults, sagas, and idempotency keys.
 
+use super::raft::report_of;
 use faultline_content::presets;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::parse;
-use faultline_session::{Session, root_cause_words};
+use faultline_session::root_cause_words;
 use faultline_test_runs::{merge, run, scenario};
 use proptest::prelude::*;
 use proptest::sample::select;
@@ -37,10 +38,6 @@ fn bank(store: Value, steps: &str) -> Value {
 
 fn service(tree: &mut Value) -> &mut Value {
     &mut tree["clusters"][0]["design"]["parts"]["app"]["service"]
-}
-
-fn report_of(session: &Session) -> Value {
-    json!(RunReport::of(session, None, None).clusters[0])
 }
 
 fn report(tree: &Value) -> Value {

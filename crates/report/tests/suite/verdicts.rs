@@ -1,5 +1,6 @@
 //! A promise is kept only if every operation that it covers was judged.
 
+use super::lost_writes::verdicts;
 use faultline_report::coverage::why_undecided;
 use faultline_report::expression::Expression;
 use faultline_report::run_report::RunReport;
@@ -23,10 +24,6 @@ fn one_database() -> Value {
 /// A service that passes writes on to a provider, and stores nothing.
 fn no_store() -> Value {
     json!({"parts": {"people": {"users": {}}, "app": {"service": {}}, "mail": {"third_party": {}}}, "wires": [["people", "app"], ["app", "mail"]]})
-}
-
-fn verdicts(report: &RunReport) -> Vec<Verdict> {
-    report.checks.iter().map(|check| check.verdict).collect()
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Tests how a ring resolves concurrent writes: last-write-wins, siblings, counters and compare-and-set.
 
+use super::backups::report;
 use faultline_cluster::run::ClusterRun;
-use faultline_report::run_report::{ClusterReport, RunReport};
+use faultline_report::run_report::ClusterReport;
 use faultline_ring::row::Row;
 use faultline_session::Session;
 use faultline_test_runs::{self as runs, merge};
@@ -37,10 +38,6 @@ fn cut() -> Value {
 
 fn sloppy() -> Value {
     json!({"sloppy_quorum": true})
-}
-
-fn report(session: &Session) -> ClusterReport {
-    RunReport::of(session, None, None).clusters.remove(0)
 }
 
 fn acknowledged(session: &Session, kind: OperationKind) -> u64 {

@@ -128,8 +128,7 @@ fn views_behind_a_dead_query_proxy_wait_and_are_not_lost() {
     assert_eq!(agreed(&session), [0, 1_649, 0]);
     assert_eq!(header(&session).as_deref(), Some("1,649 overdue"));
     let ending = ending_of(&session);
-    let waiting =
-        "**1,649** acknowledged views are overdue, but not lost. Counting waits for **query-proxy-1**.";
+    let waiting = "**1,649** acknowledged views are overdue, but not lost. Counting waits for **Database, query proxy**.";
     assert!(ending.designs[0].sentence.starts_with(waiting), "{}", ending.designs[0].sentence);
     assert!(ending.next.starts_with("At **Database**: Run two of each proxy."), "{}", ending.next);
 }

@@ -2,6 +2,7 @@
 //!
 //! The oracle is a longer run of the same file, whose traffic stops where the short one ends.
 
+use super::stores::report;
 use faultline_engine::{Purpose, Stream};
 use faultline_report::coverage::why_undecided;
 use faultline_report::promises::PromiseStatus;
@@ -78,10 +79,6 @@ fn no_promise_is_kept_that_the_waiting_requests_break() {
 #[ignore = "cargo xtask test --long seeds"]
 fn waiting_requests_many() {
     assert!((13..=200).map(check).sum::<u32>() > 200);
-}
-
-fn report(session: &Session) -> Value {
-    json!(RunReport::of(session, None, None))
 }
 
 #[test]

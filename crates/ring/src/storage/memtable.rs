@@ -54,10 +54,6 @@ impl Memtable {
         self.keys.iter().copied()
     }
 
-    pub fn len(&self) -> usize {
-        self.keys.len()
-    }
-
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }

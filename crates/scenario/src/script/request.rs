@@ -61,7 +61,8 @@ impl From<Label> for Value {
 }
 
 /// The operation of a script's request.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, strum_macros::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Verb {
     Read,
     /// Sets the row's value: `UPDATE … SET v = ?`.
@@ -102,19 +103,7 @@ pub fn verb_names() -> Vec<String> {
 
 impl Verb {
     pub fn name(&self) -> &'static str {
-        match self {
-            Verb::Read => "read",
-            Verb::Write(_) => "write",
-            Verb::Add(_) => "add",
-            Verb::Insert(_) => "insert",
-            Verb::Delete => "delete",
-            Verb::Range(_) => "range",
-            Verb::ReadForUpdate => "read_for_update",
-            Verb::Begin => "begin",
-            Verb::Commit => "commit",
-            Verb::Abort => "abort",
-            Verb::Sql(_) => "sql",
-        }
+        self.into()
     }
 
     pub fn is_read(&self) -> bool {

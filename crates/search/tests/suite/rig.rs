@@ -9,7 +9,7 @@ use serde_json::{from_value, json};
 
 fn tried(rig: &mut Rig, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
     match rig.work(&Job::Try { faults: faults.clone(), look_ms, is_whole }) {
-        Done::Tried(tried) => tried,
+        Done::Tried(tried) => *tried,
         other => panic!("{other:?}"),
     }
 }

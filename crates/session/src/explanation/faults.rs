@@ -2,6 +2,7 @@
 
 use super::names::{Names, bold, list, shortened};
 use super::seconds;
+use crate::titles::capitalised;
 use crate::titles::role_title;
 use faultline_cluster::causes::{Cause, InjectedFault, Mechanism, Role};
 use faultline_ledger::loss::LossCause;
@@ -48,12 +49,6 @@ pub(super) fn other(names: &Names, cause: &Cause, (fault, role): (usize, Role)) 
         }
         _ => text!("explanation.why.also-needed", other),
     }
-}
-
-fn capitalised(text: &str) -> String {
-    let (marks, rest) = text.split_at(text.len() - text.trim_start_matches('*').len());
-    let mut letters = rest.chars();
-    marks.chars().chain(letters.next().into_iter().flat_map(char::to_uppercase)).chain(letters).collect()
 }
 
 /// Returns the display names of a selector's targets, looked up in all designs, and whether they take a

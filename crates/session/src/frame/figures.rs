@@ -31,9 +31,8 @@ pub struct Figures {
     pub rejected: u64,
     /// Numbers of failed and unknown operations for each cause, most frequent first.
     pub causes: Vec<(String, u64)>,
-    /// The root cause of most failures, and advice against it. `None` until the run is over, or without
-    /// failures.
-    pub root_cause: Option<(String, String)>,
+    /// Advice against the root cause of most failures. `None` until the run is over, or without failures.
+    pub failure_advice: Option<String>,
     pub throughput_per_second: f64,
     /// Requests per second that the users send, as shown on their wires.
     #[serde(default)]
@@ -53,8 +52,6 @@ pub struct Figures {
     pub checked: Checked,
     /// Statistics on transactions. `None` for a run without transactions.
     pub transactions: Option<TransactionFigures>,
-    /// Number of lost writes that were overwritten by a writer that had not seen them.
-    pub overwritten_unseen: u64,
     /// Number of the `unknown` operations that were still in flight when the run ended, and get an answer later.
     pub cut_short: u64,
     /// Number of acknowledged writes that are in transit to their store. `None` if there are none and the

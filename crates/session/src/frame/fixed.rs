@@ -115,8 +115,6 @@ pub struct NodeLayout {
     /// The node's machine type, and its price in USD per hour.
     pub machine_type: String,
     pub usd_per_hour: f64,
-    /// For a ring node, the share of the keys for which it is the first replica, from 0 to 1.
-    pub ownership: f32,
     /// For a ring node, its initial token ranges, each as a start and a length in fractions of the ring.
     /// [`ClusterFrame::arcs`](super::ClusterFrame::arcs) has updates.
     pub arcs: Vec<(f32, f32)>,

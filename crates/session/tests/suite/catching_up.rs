@@ -18,7 +18,7 @@ fn thin(mbit_per_s: u32, database: Value, faults: Value) -> Value {
     })
 }
 
-fn crash(node: &str, at_ms: u64, for_ms: u64) -> Value {
+pub fn crash(node: &str, at_ms: u64, for_ms: u64) -> Value {
     json!({"at_ms": at_ms, "for_ms": for_ms, "do": {"crash": {"nodes": {"nodes": [node]}}}})
 }
 

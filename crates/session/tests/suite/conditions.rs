@@ -185,15 +185,6 @@ fn a_label_names_the_part_of_several_nodes_once() {
 }
 
 #[test]
-fn nodes_that_a_remedy_adds_have_titles_too() {
-    let titles = Titles::with_added(&layout(&shop(&json!({}), &json!([]))), 0);
-    assert_eq!(
-        titles.put_into("app-service-3; db-mysql-1-2; db-mysql-1-1"),
-        "Feed, node 3; Database, server 2; Database"
-    );
-}
-
-#[test]
 fn what_is_told_of_several_nodes_of_a_part_is_read_once() {
     let line = |(ms, text): (u64, &str)| Line {
         at_ns: ms * 1_000_000,

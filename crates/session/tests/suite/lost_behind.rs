@@ -1,12 +1,9 @@
 //! Tests that writes acknowledged by a log or a memory store count as lost exactly when no node holds them.
 
+use super::catching_up::crash;
 use faultline_session::Session;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
-
-fn crash(node: &str, at_ms: u64, for_ms: u64) -> Value {
-    json!({"at_ms": at_ms, "for_ms": for_ms, "do": {"crash": {"nodes": {"nodes": [node]}}}})
-}
 
 /// A service that writes to a log of one partition, from which workers write to a database.
 fn behind_a_log(log: Value, faults: Value, seed: u64) -> Session {

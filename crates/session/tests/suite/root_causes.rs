@@ -166,7 +166,9 @@ fn each_cause_gets_the_advice_that_fits_it() {
         (shop(&one_row, &two, &slow_commits, None), "the lock of one row", "several rows"),
     ] {
         let ending = ending_of(&session);
-        assert!(ending.designs[0].sentence.contains(cause), "{cause}: {}", ending.designs[0].sentence);
+        let run = &session.clusters()[0];
+        let said = faultline_session::root_cause_words::describe(run, &run.most_blamed().unwrap().cause);
+        assert!(said.contains(cause), "{cause}: {said}");
         assert!(ending.next.contains(advice), "{cause}: {}", ending.next);
     }
 }

@@ -41,12 +41,6 @@ mod schema_change;
 pub mod state;
 mod switchover;
 
-/// Re-exports that keep the module path of earlier releases valid.
-pub mod agreement {
-    pub use super::member::{Agreement, Member};
-    pub use super::state::{ConfigState, Moving};
-}
-
 use super::driver;
 use super::event::{Admin, SqlEvent, SqlHost, SqlTimer, SqlToken};
 use super::message::{Pong, SqlMessage};

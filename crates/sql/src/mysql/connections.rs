@@ -63,10 +63,6 @@ enum Availability {
 }
 
 impl Connections {
-    pub fn open(&self) -> u32 {
-        self.open
-    }
-
     /// Returns the number of connections with a query in flight.
     pub fn busy(&self) -> u32 {
         self.callers.iter().map(|(_, caller)| caller.busy).sum()

@@ -63,22 +63,13 @@ pub enum ClientTimer {
     Follow(Follow),
 }
 
-/// The bounds on a process type that hosts a client.
-pub trait ClientHost:
-    Process<
+faultline_engine::trait_alias! {
+    /// The bounds on a process type that hosts a client.
+    pub trait ClientHost = Process<
         Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps>,
         Timer: From<ClientTimer>,
         Output: From<ClientEvent>,
     >
-{
-}
-impl<P> ClientHost for P where
-    P: Process<
-            Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps>,
-            Timer: From<ClientTimer>,
-            Output: From<ClientEvent>,
-        >
-{
 }
 
 #[derive(Clone)]

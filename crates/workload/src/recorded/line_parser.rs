@@ -137,7 +137,7 @@ impl LineParser {
         let (count, parser, found) = best;
         if matches!(parser, LineParser::Table(_)) || count == 0 {
             let next = lines.get(1).map(|line| line.as_ref());
-            if let Some(reason) = unknown_header(&lines[0], next) {
+            if let Some(reason) = unknown_header(lines[0], next) {
                 return Err(RecordingError::Refused(format!("a table, and {reason}")));
             }
         }

@@ -4,7 +4,7 @@
 //! service sends them, and joins the routes of a statement in a [`Join`]. Every node has the design's
 //! [`Catalog`](faultline_tables::catalog::Catalog), so a call only names its route and its parameters.
 //!
-//! The messages are released and cannot grow. Only the files of this module know how their fields are used for this.
+//! Only the files of this module know how the fields of those messages are used for statements.
 
 mod cached;
 mod calls;

@@ -3,6 +3,7 @@
 use super::Guided;
 use super::queue::{Job, RunQueue};
 use crate::gallery::set_title;
+use crate::player::now_ms;
 use crate::route::Route;
 use crate::worker_pool::{WorkerEvent, WorkerId};
 use crate::{clipboard, route};
@@ -335,8 +336,4 @@ fn opened(text: &str, link: &str) -> Result<Walk, String> {
 fn link_of(scenario: Scenario) -> Option<String> {
     let link = ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None };
     link.encode().ok().map(|link| format!("#{link}"))
-}
-
-fn now_ms() -> f64 {
-    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
 }
