@@ -2,8 +2,8 @@
 
 use crate::command_line::{Scratch, error, faultline, out, refused};
 use faultline_challenge::attempt::design_in;
+use faultline_interview::attempt::Attempt;
 use faultline_interview::question::Question;
-use faultline_interview::state::InterviewState;
 use faultline_scenario::draft::{DRAFT_WIRES_MAX, as_on_board};
 use faultline_scenario::{Scenario, parse};
 use faultline_session::Session;
@@ -109,12 +109,11 @@ fn an_interview_keeps_its_draft_and_a_design_that_has_become_impossible() {
     let question =
         Question::parse(include_str!("../../static/interviews/former/url-shortener-1.json")).expect("valid");
     let mut attempt =
-        InterviewState::from_json(include_str!("../released/3/interview-with-draft.json")).expect("it opens");
+        Attempt::from_json(include_str!("../released/3/interview-with-draft.json")).expect("it opens");
     let board = attempt.on_board(&question).expect("a board");
     assert_eq!(marks(board.clone()), ["db", "people!", "ring"]);
     attempt.keep_board(json!(board));
-    let again =
-        InterviewState::decode(attempt.address().expect("a link").rsplit('/').next().expect("its end"));
+    let again = Attempt::decode(attempt.address().expect("a link").rsplit('/').next().expect("its end"));
     assert_eq!(again.expect("it opens").on_board(&question), Ok(board));
 
     (attempt.board, attempt.drawn) = (None, Some(json!({"name": "Mine", "parts": {"app": {"service": {}}}})));

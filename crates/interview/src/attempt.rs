@@ -1,374 +1,400 @@
-//! All that a candidate has said and drawn: the [`InterviewState`], their data model, the durations that they have named,
-//! and their deep dives. Its JSON is that of the state, with further fields.
+//! An attempt at an interview: everything that one candidate has said and drawn. With the question's file it
+//! determines the whole interview, and it fits into a link.
+//!
+//! An interview only moves forward. Submitted answers cannot be changed, so none is corrected after it was
+//! graded.
 
-use super::brief::Brief;
-use super::data_model::{ModelAnswer, ModelReview, STATEMENTS_CHARS_MAX, TABLES_CHARS_MAX, stores_in};
-use super::durations::{Durations, with_durations};
-use super::question::{Choice, ChoiceOption, Question};
-use super::question_file::{DeepDive, DiveOption, QuestionFile};
-use super::review::Review;
-use super::state::{InterviewState, Phase, REASON_CHARS_MAX, SHARED};
-use super::verdict::{Skill, not_reached};
-use super::work::{Results, Work};
+mod defending;
+mod modelling;
+
+pub use defending::{DiveAnswers, DiveMove, Named};
+pub use modelling::ModelEdit;
+
+use super::brief::{Brief, design_of, drawing_in, has_part, with_option};
+use super::data_model::{ModelAnswer, ModelTask};
+use super::phase::Phase;
+use super::question::{Choice, Decision, Question, Twist, first_edition};
+use super::topic_matcher::{TYPED_CHARS_MAX, TopicMatcher};
+use faultline_challenge::rules::merged;
 use faultline_scenario::document::{parse_tree, read};
+use faultline_scenario::draft::as_on_board;
+use faultline_scenario::parse::from_tree;
 use faultline_scenario::{Scenario, ScenarioError};
-use faultline_search::descent::fingerprint;
 use faultline_session::link::LinkError;
 use faultline_session::packed::{pack, unpack};
+use faultline_sweep::path::tree_of;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
-#[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub struct Attempt {
-    #[serde(flatten)]
-    state: InterviewState,
-    #[serde(flatten)]
-    further: Further,
+/// The length of an interview in seconds. `SHRUG_SECONDS` is the time penalty for an irrelevant question.
+pub const SECONDS: u32 = 45 * 60;
+pub const SHRUG_SECONDS: u32 = 60;
+/// Maximum number of the candidate's questions that are stored. Beyond it, the oldest that revealed nothing
+/// new is dropped.
+const EXCHANGES_MAX: usize = 80;
+pub const REASON_CHARS_MAX: usize = 1_000;
+
+/// A question that the candidate typed, and the topics that it matched.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Exchange {
+    pub typed: String,
+    pub topics: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
-struct Further {
+pub struct Attempt {
+    pub question: String,
+    /// The edition of the question with which the interview began. `None` means the first. See
+    /// [`Attempt::edition`].
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub edition: Option<u32>,
+    /// Whether the interview includes [`Phase::Model`].
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_model: bool,
+    /// Whether this is a mock interview, which shows no feedback before the verdict and ends when time is up.
+    pub is_mock: bool,
+    /// The number of earlier interviews on this question, which selects the late change of requirements.
+    pub round: u32,
+    pub phase: Phase,
+    /// Whether the current phase's estimates or reasons have been submitted.
+    pub is_handed_in: bool,
+    /// The phase in which time ran out, if it did.
+    pub cut_off_in: Option<Phase>,
+    /// The seconds spent in each timed phase.
+    pub seconds: [u32; 6],
+    pub exchanges: Vec<Exchange>,
+    /// Whether the candidate opened the help list of suggested questions.
+    pub had_help: bool,
+    pub estimates: BTreeMap<String, f64>,
+    /// The candidate's design before the interviewer changed the requirements. `redrawn` is the design
+    /// afterwards.
+    pub drawn: Option<Value>,
+    pub redrawn: Option<Value>,
+    /// The design editor's whole scenario, including unfinished edits and any further designs. It is not
+    /// graded.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub board: Option<Value>,
+    /// The candidate's written reasons, keyed by decision. `ticks` has the model answer's key points that
+    /// they say they covered.
+    pub reasons: BTreeMap<String, String>,
+    pub ticks: BTreeMap<String, BTreeSet<u8>>,
+    /// The options that the candidate chose in each follow-up question, keyed by that question.
+    pub predictions: BTreeMap<String, Vec<u8>>,
     /// Whether the options of the choices are shown. The API and the tables cannot be changed then.
     #[serde(skip_serializing_if = "is_default")]
-    has_options: bool,
+    pub has_options: bool,
     /// The durations named for the first design, and for the one after the twist.
     #[serde(skip_serializing_if = "is_default")]
-    numbers: [Named; 2],
+    pub numbers: [Named; 2],
     #[serde(skip_serializing_if = "is_default")]
-    deep_dives: BTreeMap<String, DiveAnswers>,
+    pub deep_dives: BTreeMap<String, DiveAnswers>,
     /// The tables and statements. `None` if the interview does not ask for them.
     #[serde(skip_serializing_if = "is_default")]
-    data_model: Option<ModelAnswer>,
+    pub data_model: Option<ModelAnswer>,
     /// Whether one right answer is too few for a strong defence. Stored interviews keep the rule that they began with.
     #[serde(skip_serializing_if = "is_default")]
-    needs_two_answers: bool,
-}
-
-/// The name under which the repair of the first design is stored among the deep dives. No dive can have it.
-const REPAIR: &str = "_repair";
-
-/// A change to the candidate's data model.
-#[derive(Clone, Debug, PartialEq)]
-pub enum ModelEdit {
-    /// Chooses the store with this key.
-    Store(String),
-    Tables(String),
-    /// Replaces the statements of the request with this name.
-    Statements(String, String),
+    pub needs_two_answers: bool,
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
     *value == T::default()
 }
 
-/// The durations that a candidate has named for one design.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Named {
-    pub durations: Durations,
-    /// Whether the interview has moved on, so that they are final.
-    pub is_closed: bool,
-}
-
-/// What a candidate has done in one deep dive.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct DiveAnswers {
-    pub answer: String,
-    /// Whether they are at the board to change their design, and what they have submitted there last.
-    pub is_changing: bool,
-    pub changed: Option<Value>,
-    /// Whether they accept that their design does not cope.
-    pub has_accepted: bool,
-    /// The answer to the question that follows the case.
-    pub follow_up: Option<String>,
-    /// The name of the option that they chose in the dive's decision.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub decided: Option<String>,
-    /// The points that they say they have made. They are counted through all levels, from 0.
-    pub marks: BTreeSet<u8>,
-}
-
-/// A step that a candidate takes in a deep dive.
-#[derive(Clone, Debug, PartialEq)]
-pub enum DiveMove {
-    /// Answers the open question: first the dive's own, and then the one after its case.
-    Answer(String),
-    Change,
-    Accept,
-    /// Chooses the option with this name in the dive's decision.
-    Decide(String),
-    Mark(u8),
-}
-
-impl From<InterviewState> for Attempt {
-    fn from(state: InterviewState) -> Attempt {
-        Attempt { state, further: Further::default() }
-    }
-}
-
-impl std::ops::Deref for Attempt {
-    type Target = InterviewState;
-
-    fn deref(&self) -> &InterviewState {
-        &self.state
-    }
-}
-
-impl std::ops::DerefMut for Attempt {
-    fn deref_mut(&mut self) -> &mut InterviewState {
-        &mut self.state
-    }
-}
-
 impl Attempt {
-    pub fn begin(file: &QuestionFile, is_mock: bool, round: u32) -> Attempt {
-        let data_model = file
-            .data_model
-            .as_ref()
-            .map(|task| ModelAnswer { tables: task.starter(), ..ModelAnswer::default() });
-        let further = Further { data_model, needs_two_answers: true, ..Further::default() };
-        Attempt { state: InterviewState::new(file, is_mock, round), further }
+    pub fn begin(question: &Question, is_mock: bool, round: u32) -> Attempt {
+        let starter = |task: &ModelTask| ModelAnswer { tables: task.starter(), ..ModelAnswer::default() };
+        Attempt {
+            question: question.name.clone(),
+            edition: Some(question.edition),
+            has_model: question.has_model(),
+            is_mock,
+            round,
+            data_model: question.data_model.as_ref().map(starter),
+            needs_two_answers: true,
+            ..Attempt::default()
+        }
     }
 
     /// Returns the timed phases, each with its planned minutes.
     pub fn planned(&self, question: &Question) -> [(Phase, u32); 6] {
-        const WITH_DATA_MODEL: [u32; 6] = [5, 3, 11, 9, 12, 5];
-        let mut planned = Phase::planned(question);
-        if self.further.data_model.is_some() {
-            planned.iter_mut().zip(WITH_DATA_MODEL).for_each(|((_, minutes), own)| *minutes = own);
+        let minutes = match (&self.data_model, question.is_architecture_first()) {
+            (Some(_), _) => [5, 3, 11, 9, 12, 5],
+            (None, true) => [5, 4, 12, 4, 14, 6],
+            (None, false) => return Phase::TIMED,
+        };
+        std::array::from_fn(|slot| (Phase::TIMED[slot].0, minutes[slot]))
+    }
+
+    /// Returns the question edition that this interview uses, even if newer editions exist.
+    pub fn edition(&self) -> u32 {
+        self.edition.unwrap_or_else(first_edition)
+    }
+
+    /// Returns the interview's phases before the verdict, in order.
+    pub fn phases(&self) -> Vec<Phase> {
+        let mut phases = Phase::TIMED.map(|(phase, _)| phase).to_vec();
+        if self.has_model {
+            phases.insert(Phase::Model.slot(), Phase::Model);
         }
-        planned
+        phases
     }
 
-    pub(crate) fn needs_two_answers(&self) -> bool {
-        self.further.needs_two_answers
+    /// Returns whether the candidate may still ask questions, which ends when the first design is submitted.
+    pub fn may_ask(&self) -> bool {
+        self.phase <= Phase::Draw
     }
 
-    /// Returns the tables and statements, if the interview asks for them and the drawing has a store for them.
-    pub fn data_model(&self) -> Option<&ModelAnswer> {
-        self.further.data_model.as_ref().filter(|_| !stores_in(&self.first_drawing()).is_empty())
-    }
-
-    /// Edits the data model, which is possible until the reasons are submitted.
-    pub fn edit_model(&mut self, edit: ModelEdit) {
-        let is_open = self.phase == Phase::Explain && !self.is_handed_in;
-        let Some(answer) = self.further.data_model.as_mut().filter(|_| is_open) else { return };
-        match edit {
-            ModelEdit::Store(key) => answer.store = Some(key),
-            ModelEdit::Tables(text) => answer.tables = text.chars().take(TABLES_CHARS_MAX).collect(),
-            ModelEdit::Statements(name, text) => {
-                answer.statements.insert(name, text.chars().take(STATEMENTS_CHARS_MAX).collect());
-            }
+    pub fn ask(&mut self, hearing: &TopicMatcher, typed: &str) {
+        let typed: String = typed.trim().chars().take(TYPED_CHARS_MAX).collect();
+        if typed.is_empty() || !self.may_ask() {
+            return;
         }
-    }
-
-    /// Rates the data model. `None` if the interview has none.
-    pub fn model_skill(&self, file: &QuestionFile, results: &Results) -> Result<Option<Skill>, Work> {
-        let Some((task, answer)) = file.data_model.as_ref().zip(self.data_model()) else { return Ok(None) };
-        if !self.has_reached(Phase::Explain) {
-            return Ok(Some(not_reached(text!("model.title"))));
+        let heard = hearing.hear(&typed);
+        if self.exchanges.len() >= EXCHANGES_MAX {
+            let mut known = BTreeSet::new();
+            let tells_nothing = |old: &Exchange| {
+                old.topics.iter().filter(|topic| known.insert((*topic).clone())).count() == 0
+            };
+            self.exchanges.remove(self.exchanges.iter().position(tells_nothing).unwrap_or(0));
         }
-        ModelReview::of(task, answer, &self.first_drawing()).skill(&file.name, task, results).map(Some)
-    }
-
-    /// Whether the candidate can still go to the board to repair the first design, which ends with the first deep dive.
-    pub fn may_repair(&self) -> bool {
-        self.phase == Phase::Defend && self.further.deep_dives.keys().all(|name| name == REPAIR)
-    }
-
-    /// Opens the board to repair the first design.
-    pub fn repair(&mut self) {
-        if self.may_repair() {
-            self.further.deep_dives.entry(REPAIR.to_string()).or_default();
-            self.dive(REPAIR, DiveMove::Change);
+        self.exchanges
+            .push(Exchange { typed, topics: heard.iter().map(|topic| topic.name.clone()).collect() });
+        if heard.iter().any(|topic| topic.useless) {
+            self.spend(SHRUG_SECONDS);
         }
     }
 
-    /// Returns the first design as it was repaired during the defence.
-    pub fn repaired(&self) -> Option<&Value> {
-        self.further.deep_dives.get(REPAIR)?.changed.as_ref()
+    pub fn has_asked(&self, topic: &str) -> bool {
+        self.exchanges.iter().any(|exchange| exchange.topics.iter().any(|heard| heard == topic))
     }
 
-    /// Whether the options of the choices are still withheld. They would give away what the candidate is writing.
-    pub fn withholds_options(&self, question: &Question) -> bool {
-        let has_chosen = self.drawn.is_some();
-        self.phase == Phase::Model && !question.choices.is_empty() && !self.further.has_options && !has_chosen
+    /// Whether the candidate has asked for a requirement.
+    pub fn has_asked_for(&self, question: &Question, requirement: &str) -> bool {
+        question
+            .topics
+            .iter()
+            .any(|topic| topic.tells.iter().any(|told| told == requirement) && self.has_asked(&topic.name))
     }
 
-    pub fn show_options(&mut self) {
-        self.further.has_options = true;
+    /// Returns whether a requirement was revealed to the candidate, by an answer or by the late change of
+    /// requirements.
+    pub fn knows(&self, question: &Question, requirement: &str) -> bool {
+        let is_in = |twist: &Twist| {
+            twist.set.contains_key(requirement) || twist.add.iter().any(|new| new.name == requirement)
+        };
+        self.has_asked_for(question, requirement) || self.twist(question).is_some_and(is_in)
     }
 
-    /// Whether the reasons of this phase can still be written.
-    pub fn may_explain(&self) -> bool {
-        !self.is_handed_in && (self.phase != Phase::Model || !self.further.has_options)
+    pub fn has_reached(&self, phase: Phase) -> bool {
+        self.cut_off_in.unwrap_or(self.phase) >= phase
     }
 
-    /// Returns the options of a choice in the order in which they are shown. In successive attempts each takes every place.
-    pub fn options_of<'c>(&self, choice: &'c Choice) -> Vec<&'c ChoiceOption> {
-        self.shuffled(&choice.name, &choice.options, |option| &option.name)
+    /// Returns the interview's late change of requirements, or `None` before the interviewer has introduced
+    /// it.
+    pub fn twist<'a>(&self, question: &'a Question) -> Option<&'a Twist> {
+        question
+            .twists
+            .get((self.round as usize).checked_rem(question.twists.len())?)
+            .filter(|_| self.has_reached(Phase::React))
     }
 
-    /// Like [`Attempt::options_of`], for the decision of a deep dive.
-    pub fn options_in<'d>(&self, dive: &'d DeepDive) -> Vec<&'d DiveOption> {
-        let options = dive.decision.as_ref().map_or(&[][..], |decision| &decision.options);
-        self.shuffled(&dive.name, options, |option| &option.name)
+    /// Returns the requirements as the candidate currently knows them.
+    pub fn told<'a>(&self, question: &'a Question) -> Brief<'a> {
+        Brief::new(question, self.twist(question)).as_told(|name| self.knows(question, name))
     }
 
-    fn shuffled<'o, T>(&self, name: &str, options: &'o [T], name_of: fn(&T) -> &String) -> Vec<&'o T> {
-        let mut options = Vec::from_iter(options);
-        options.sort_by_key(|option| fingerprint(&(&self.question, name, name_of(option))));
-        let turn = (self.round as usize).checked_rem(options.len()).unwrap_or(0);
-        options.rotate_left(turn);
-        options
-    }
-
-    /// Returns the durations that were named for the first design, or for the one after the twist.
-    pub fn named(&self, is_after_twist: bool) -> &Named {
-        &self.further.numbers[usize::from(is_after_twist)]
-    }
-
-    fn open_numbers(&mut self) -> Option<&mut Named> {
-        let place = [Phase::Defend, Phase::Verdict].iter().position(|phase| *phase == self.phase)?;
-        Some(&mut self.further.numbers[place]).filter(|named| !named.is_closed)
-    }
-
-    /// Names durations for the design that was submitted last. They replace those named before.
-    pub fn name(&mut self, durations: Durations) {
-        if let Some(named) = self.open_numbers() {
-            named.durations = durations;
+    pub fn estimate(&mut self, name: &str, number: Option<f64>) {
+        if self.is_open(Phase::Estimate) {
+            self.estimates.remove(name);
+            self.estimates.extend(number.map(|number| (name.to_string(), number)));
         }
     }
 
-    /// Ends the question for durations. The first design keeps them for the rest of the interview.
-    pub fn close_numbers(&mut self) {
-        let Some(named) = self.open_numbers() else { return };
-        named.is_closed = true;
-        let durations = named.durations.clone();
-        if self.phase == Phase::Defend && !durations.is_empty() {
-            self.redrawn = Some(with_durations(&self.last_drawing(), &durations));
-            for place in ["/clusters/0/design", "/draft/clusters/0/design"] {
-                if let Some(design) = self.board.as_mut().and_then(|board| board.pointer_mut(place)) {
-                    *design = with_durations(design, &durations);
-                }
-            }
+    pub fn draw(&mut self, drawing: Value) {
+        if self.phase == Phase::Model || self.phase.is_at_board() {
+            self.set_drawing(drawing);
         }
     }
 
-    /// Grades the first design or the one after the twist, with the named durations and with fixes for its misses.
-    pub fn review(
-        &self,
-        question: &Question,
-        is_after_twist: bool,
-        results: &Results,
-    ) -> Result<Review, Work> {
-        let (brief, drawing) = self.submitted(question, is_after_twist);
-        Review::of(&brief, &drawing, &self.named(is_after_twist).durations, results)?
-            .with_fixes(&brief, &drawing, results)
+    fn set_drawing(&mut self, drawing: Value) {
+        *(if self.phase <= Phase::Draw { &mut self.drawn } else { &mut self.redrawn }) = Some(drawing);
     }
 
-    /// Returns the first design or the one after the twist, and what it is judged by.
-    pub fn submitted<'q>(&self, question: &'q Question, is_after_twist: bool) -> (Brief<'q>, Value) {
-        if is_after_twist {
-            (Brief::new(question, self.twist(question)), self.last_drawing())
-        } else {
-            (Brief::new(question, None), self.first_drawing())
-        }
-    }
-
-    pub fn answers_to(&self, dive: &DeepDive) -> Option<&DiveAnswers> {
-        self.further.deep_dives.get(&dive.name)
-    }
-
-    /// Returns the design that a deep dive begins with. It has the changes of those before.
-    pub fn drawing_for(&self, file: &QuestionFile, dive: &DeepDive) -> Value {
-        let earlier = file.deep_dives.iter().take_while(|other| other.name != dive.name);
-        let changed = earlier.filter_map(|other| self.answers_to(other)?.changed.clone()).last();
-        changed.or(self.repaired().cloned()).unwrap_or_else(|| self.with_named())
-    }
-
-    /// Returns the first design with the durations that were named for it.
-    pub fn with_named(&self) -> Value {
-        with_durations(&self.first_drawing(), &self.named(false).durations)
-    }
-
-    /// Takes a step in a deep dive. An answer cannot be changed. Marks can, also after the verdict.
-    pub fn dive(&mut self, name: &str, step: DiveMove) {
-        let is_open = self.phase == Phase::Defend;
-        let limited = |words: String| words.trim().chars().take(REASON_CHARS_MAX).collect();
-        match (step, self.further.deep_dives.get_mut(name)) {
-            (DiveMove::Mark(point), Some(own)) => own.marks = &own.marks ^ &BTreeSet::from([point]),
-            _ if !is_open => {}
-            (DiveMove::Answer(words), None) => {
-                let answers = DiveAnswers { answer: limited(words), ..DiveAnswers::default() };
-                self.further.deep_dives.insert(name.to_string(), answers);
-            }
-            (_, None) => {}
-            (_, Some(own)) if own.follow_up.is_some() => {}
-            (DiveMove::Answer(words), Some(own)) => own.follow_up = Some(limited(words)),
-            (DiveMove::Decide(option), Some(own)) => own.decided = own.decided.take().or(Some(option)),
-            (DiveMove::Accept, Some(own)) => own.has_accepted = true,
-            (DiveMove::Change, Some(own)) => {
-                own.is_changing = !own.has_accepted;
-                self.state.forget_traffic();
-            }
-        }
-    }
-
-    /// Returns the deep dive for which the candidate is at the board.
-    pub fn changing<'f>(&self, file: &'f QuestionFile) -> Option<&'f DeepDive> {
-        let is_changing = |dive: &&DeepDive| self.answers_to(dive).is_some_and(|own| own.is_changing);
-        file.deep_dives.iter().find(is_changing).filter(|_| self.phase == Phase::Defend)
-    }
-
-    pub fn is_at_board(&self) -> bool {
-        let is_changing = self.further.deep_dives.values().any(|own| own.is_changing);
-        self.phase.is_at_board() || self.phase == Phase::Defend && is_changing
-    }
-
-    fn case_on_board<'f>(&self, file: &'f QuestionFile) -> Option<Brief<'f>> {
-        Some(self.changing(file)?.case.as_ref()?.brief(file))
-    }
-
-    /// Returns what the design on the board will be judged by.
-    pub fn brief<'f>(&self, file: &'f QuestionFile) -> Brief<'f> {
-        self.case_on_board(file).unwrap_or_else(|| Brief::new(file, self.twist(file)))
-    }
-
-    /// Returns the design editor's scenario. In a deep dive it has the traffic and the faults of the case.
-    pub fn on_board(&self, file: &QuestionFile) -> Result<Scenario, ScenarioError> {
-        self.board_for(&self.case_on_board(file).unwrap_or_else(|| self.told(file)))
-    }
-
-    pub fn keep_board(&mut self, scenario: Value) {
-        if self.is_at_board() {
-            self.set_board(scenario);
-        }
-    }
-
+    /// Selects an option for an API or data-model choice. Allowed in the data-model phase and while drawing.
     pub fn choose(&mut self, choice: &str, option: &str) {
-        if self.is_at_board() { self.set_option(choice, option) } else { self.state.choose(choice, option) }
+        if self.is_open(Phase::Model) || self.is_at_board() {
+            self.set_drawing(with_option(&self.last_drawing(), choice, option));
+            self.forget_traffic();
+        }
     }
 
-    /// Submits the design that was changed in a deep dive, or else advances to the next phase.
-    pub fn go_on(&mut self) {
-        let drawing = self.last_drawing();
-        match self.further.deep_dives.values_mut().find(|own| own.is_changing) {
-            Some(own) if self.state.phase == Phase::Defend => {
-                (own.is_changing, own.changed) = (false, Some(drawing));
-                self.state.forget_traffic();
+    /// Returns the name of the currently selected option for a choice.
+    pub fn option(&self, choice: &Choice) -> Option<&str> {
+        self.redrawn.as_ref().or(self.drawn.as_ref())?["choices"][&choice.name].as_str()
+    }
+
+    /// Drops the workload from the design editor's scenario, so that it is rebuilt from the question.
+    fn forget_traffic(&mut self) {
+        for place in ["", "/draft"] {
+            if let Some(Value::Object(fields)) =
+                self.board.as_mut().and_then(|board| board.pointer_mut(place))
+            {
+                fields.remove("workload");
             }
-            _ => self.state.go_on(),
         }
+    }
+
+    /// Saves the design editor's scenario (JSON). Its first runnable design becomes the candidate's answer.
+    pub fn keep_board(&mut self, scenario: Value) {
+        let Some(drawing) = drawing_in(&scenario).filter(|_| self.is_at_board()) else { return };
+        let drawing = self.with_choices(&drawing);
+        if drawing != self.last_drawing() {
+            self.set_drawing(drawing);
+        }
+        self.board = Some(scenario);
+    }
+
+    fn with_choices(&self, drawing: &Value) -> Value {
+        merged(drawing, &json!({"choices": self.last_drawing()["choices"]}))
+    }
+
+    /// Returns the scenario with which the design editor starts, before anything is drawn.
+    pub fn empty_board(&self, question: &Question) -> Result<Scenario, ScenarioError> {
+        self.told(question).board(&self.with_choices(&Attempt::default().first_drawing()))
+    }
+
+    /// Rebuilds the design editor's scenario under the currently known requirements. A design that changed
+    /// requirements or an edited question have made invalid stays in the editor as a draft. In a deep dive, the
+    /// scenario has the traffic and the faults of the case.
+    pub fn on_board(&self, question: &Question) -> Result<Scenario, ScenarioError> {
+        let brief = self.case_on_board(question).unwrap_or_else(|| self.told(question));
+        let drawing = self.last_drawing();
+        let first = brief.board(&drawing).or_else(|_| self.empty_board(brief.question))?;
+        let world = tree_of(&first);
+        let alone = || json!({"clusters": [{"design": design_of(&drawing)}]});
+        let left = self.board.clone().unwrap_or_else(alone);
+        let drawn = in_world(&as_on_board(&left), &world);
+        let runs = |scenario: &Value| from_tree(scenario, None);
+        runs(&drawn).or_else(|_| {
+            // A draft needs a run with as many designs.
+            let others = left["clusters"].as_array().into_iter().flatten().skip(1);
+            let emptied =
+                others.map(|other| json!({"design": {"name": other["design"]["name"], "parts": {}}}));
+            let clusters: Value = [world["clusters"][0].clone()].into_iter().chain(emptied).collect();
+            let running = runs(&in_world(&left, &world));
+            running.or_else(|_| runs(&in_world(&json!({"clusters": clusters}), &world)))?.with_draft(&drawn)
+        })
+    }
+
+    /// Returns the design from before the requirements changed, or an empty design if nothing was drawn.
+    pub fn first_drawing(&self) -> Value {
+        self.drawn.clone().unwrap_or_else(|| json!({"name": text!("board.mine"), "parts": {}}))
+    }
+
+    pub fn last_drawing(&self) -> Value {
+        self.redrawn.clone().unwrap_or_else(|| self.first_drawing())
+    }
+
+    /// Returns the question's decisions that apply to the candidate's design.
+    pub fn decisions<'a>(&self, question: &'a Question) -> Vec<&'a Decision> {
+        let drawing = self.first_drawing();
+        question
+            .decisions
+            .iter()
+            .filter(|decision| decision.only_with.as_ref().is_none_or(|kind| has_part(&drawing, kind)))
+            .collect()
+    }
+
+    /// Returns the decisions that the candidate must justify in the current phase.
+    pub fn decisions_now<'a>(&self, question: &'a Question) -> Vec<&'a Decision> {
+        let mut decisions = self.decisions(question);
+        decisions.retain(|decision| decision.before_drawing == (self.phase == Phase::Model));
+        decisions
+    }
+
+    pub fn explain(&mut self, decision: &str, words: &str) {
+        if self.is_open(Phase::Model) || self.is_open(Phase::Explain) {
+            self.reasons.insert(decision.to_string(), words.chars().take(REASON_CHARS_MAX).collect());
+        }
+    }
+
+    /// Records the candidate's answer about an [alternative](super::alternatives). Only the first answer
+    /// counts.
+    pub fn justify(&mut self, alternative: &str, words: &str) {
+        if self.phase == Phase::Defend {
+            self.reasons
+                .entry(alternative.to_string())
+                .or_insert_with(|| words.chars().take(REASON_CHARS_MAX).collect());
+        }
+    }
+
+    /// Returns the candidate's written reason for a decision, if there is one.
+    pub fn reason(&self, decision: &str) -> Option<&str> {
+        self.reasons.get(decision).map(|words| words.trim()).filter(|words| !words.is_empty())
+    }
+
+    /// Toggles the candidate's claim to have covered one key point of a decision's model answer.
+    pub fn tick(&mut self, decision: &str, point: u8) {
+        let ticks = self.ticks.entry(decision.to_string()).or_default();
+        if !ticks.remove(&point) {
+            ticks.insert(point);
+        }
+    }
+
+    pub fn has_ticked(&self, decision: &str, point: u8) -> bool {
+        self.ticks.get(decision).is_some_and(|ticks| ticks.contains(&point))
+    }
+
+    /// Records the predictions for a follow-up question. Only the first attempt counts.
+    pub fn predict(&mut self, follow_up: &str, options: Vec<u8>) {
+        if self.phase == Phase::Defend {
+            self.predictions.entry(follow_up.to_string()).or_insert(options);
+        }
+    }
+
+    fn is_open(&self, phase: Phase) -> bool {
+        self.phase == phase && !self.is_handed_in
+    }
+
+    /// Advances to the next phase. In practice mode, the estimate, data-model and explanation phases first
+    /// pause to show feedback. At the board of a deep dive, it submits the changed design instead.
+    pub fn go_on(&mut self) {
+        // A twist may bring other requests.
+        self.forget_traffic();
+        let drawing = self.last_drawing();
+        if self.phase == Phase::Defend
+            && let Some(own) = self.deep_dives.values_mut().find(|own| own.is_changing)
+        {
+            (own.is_changing, own.changed) = (false, Some(drawing));
+            return;
+        }
+        let compared = [Phase::Estimate, Phase::Model, Phase::Explain];
+        self.is_handed_in = !self.is_mock && compared.into_iter().any(|phase| self.is_open(phase));
+        if !self.is_handed_in {
+            self.phase = self.phases().into_iter().find(|next| *next > self.phase).unwrap_or(Phase::Verdict);
+        }
+    }
+
+    pub fn spend(&mut self, seconds: u32) {
+        let left = if self.is_mock { SECONDS.saturating_sub(self.spent()) } else { u32::MAX };
+        let Some(spent) = self.seconds.get_mut(self.phase.slot()) else { return };
+        *spent = spent.saturating_add(seconds.min(left));
+        if self.is_mock && seconds >= left {
+            (self.cut_off_in, self.phase) = (Some(self.phase), Phase::Verdict);
+        }
+    }
+
+    pub fn spent(&self) -> u32 {
+        self.seconds.iter().fold(0, |sum, seconds| sum.saturating_add(*seconds))
     }
 
     /// Whether this phase has taken longer than planned.
     pub fn runs_over(&self, question: &Question) -> bool {
-        self.exceeds(self.planned(question))
+        let slot = self.phase.slot();
+        self.planned(question).get(slot).is_some_and(|(_, minutes)| self.seconds[slot] > minutes * 60)
     }
 
     pub fn to_json(&self) -> String {
@@ -377,8 +403,7 @@ impl Attempt {
 
     pub fn from_json(json: &str) -> Result<Attempt, LinkError> {
         let tree = parse_tree(json).map_err(|error| LinkError::NotAWalk(error.to_string()))?;
-        let both = read(&tree).and_then(|state| Ok(Attempt { state, further: read(&tree)? }));
-        both.map_err(|error| LinkError::NotAWalk(error.to_string()))
+        read(&tree).map_err(|error| LinkError::NotAWalk(error.to_string()))
     }
 
     /// Returns the URL fragment, including `#`, that opens this interview.
@@ -389,5 +414,42 @@ impl Attempt {
     /// Decodes an interview from the last path segment of its URL.
     pub fn decode(link: &str) -> Result<Attempt, LinkError> {
         Attempt::from_json(&unpack(link)?.json)
+    }
+}
+
+/// Combines the question's scenario with the designs, request kinds and data kinds from the editor. The share
+/// of each kind still comes from the question.
+fn in_world(board: &Value, world: &Value) -> Value {
+    let mut scenario = world.clone();
+    scenario["clusters"] = board["clusters"].clone();
+    for field in ["requests", "data"] {
+        let Some(kinds) = board["workload"][field].as_object() else { continue };
+        let with_share = |(name, kind): (&String, &Value)| match world["workload"][field][name].get("share") {
+            Some(share) => (name.clone(), merged(kind, &json!({"share": share}))),
+            None => (name.clone(), kind.clone()),
+        };
+        scenario["workload"][field] = kinds.iter().map(with_share).collect();
+    }
+    scenario
+}
+
+/// The URL segment that precedes an encoded interview state. No step of a guided question can have this name.
+pub const SHARED: &str = "_";
+
+impl Exchange {
+    /// Returns the interviewer's answer to this question. The answer to the topic `share` of
+    /// `interviewer.json` is generated.
+    pub fn answer(&self, hearing: &TopicMatcher, brief: &Brief) -> String {
+        let answers: Vec<String> = self
+            .topics
+            .iter()
+            .filter_map(|name| hearing.topic(name))
+            .map(|topic| if topic.answer.is_empty() { brief.share() } else { brief.say(&topic.answer) })
+            .collect();
+        if answers.is_empty() { text!("room.unclear").to_string() } else { answers.join(" ") }
+    }
+
+    pub fn is_useless(&self, hearing: &TopicMatcher) -> bool {
+        self.topics.iter().filter_map(|name| hearing.topic(name)).any(|topic| topic.useless)
     }
 }

@@ -6,9 +6,8 @@ use super::data_model::ModelTask;
 use super::deep_dive::DiveProgress;
 use super::exam::Exam;
 use super::follow_up::follow_ups_on;
-use super::question::Question;
-use super::question_file::{DeepDive, QuestionFile};
-use super::state::{InterviewState, Phase};
+use super::phase::Phase;
+use super::question::{DeepDive, Question};
 use super::topic_matcher::TopicMatcher;
 use super::work::Results;
 use faultline_challenge::rules::merged;
@@ -44,23 +43,18 @@ impl Candidate {
         self == Candidate::Strong || self == Candidate::Middling && number.is_multiple_of(2)
     }
 
-    /// Plays a mock interview without deep dives up to its verdict.
-    pub fn sit(self, question: &Question, round: u32, results: &mut Results) -> InterviewState {
-        InterviewState::clone(&self.attempt(&question.clone().into(), round, results))
-    }
-
     /// Plays a mock interview up to its verdict.
-    pub fn attempt(self, file: &QuestionFile, round: u32, results: &mut Results) -> Attempt {
-        let mut attempt = Attempt::begin(file, true, round);
+    pub fn attempt(self, question: &Question, round: u32, results: &mut Results) -> Attempt {
+        let mut attempt = Attempt::begin(question, true, round);
         for phase in attempt.phases() {
-            self.act(phase, file, &mut attempt, results);
-            if let Some(task) = file.data_model.as_ref().filter(|_| phase == Phase::Explain) {
+            self.act(phase, question, &mut attempt, results);
+            if let Some(task) = question.data_model.as_ref().filter(|_| phase == Phase::Explain) {
                 self.model(task, &mut attempt);
             }
             if phase == Phase::Defend {
-                file.deep_dives.iter().for_each(|dive| self.dive(file, dive, &mut attempt, results));
+                question.deep_dives.iter().for_each(|dive| self.dive(question, dive, &mut attempt, results));
             }
-            let timed = attempt.planned(file).into_iter().find(|(timed, _)| *timed == phase);
+            let timed = attempt.planned(question).into_iter().find(|(timed, _)| *timed == phase);
             attempt.spend(timed.map_or(0, |(_, minutes)| minutes * 50));
             attempt.go_on();
         }
@@ -79,20 +73,20 @@ impl Candidate {
     }
 
     /// Takes a deep dive. Only the strong candidate changes a design that does not cope.
-    fn dive(self, file: &QuestionFile, dive: &DeepDive, attempt: &mut Attempt, results: &mut Results) {
+    fn dive(self, question: &Question, dive: &DeepDive, attempt: &mut Attempt, results: &mut Results) {
         let levels = dive.levels();
         let known = Vec::from_iter(levels.iter().take(2 - self as usize).flat_map(|(_, points)| points));
         let words = Vec::from_iter(known.iter().map(|(_, point)| *point)).join(" ");
         attempt.dive(&dive.name, DiveMove::Answer(words));
         known.iter().for_each(|(number, _)| attempt.dive(&dive.name, DiveMove::Mark(*number)));
-        let progress = results.settle(|results| DiveProgress::of(file, dive, attempt, results));
+        let progress = results.settle(|results| DiveProgress::of(question, dive, attempt, results));
         let mut options =
             dive.decision.iter().flat_map(|decision| &decision.options).filter(|_| progress.runs.is_empty());
         if let Some(option) = options.find(|option| option.sound == (self == Candidate::Strong)) {
             attempt.dive(&dive.name, DiveMove::Decide(option.name.clone()));
         }
         let mut is_open = |attempt: &Attempt| {
-            let progress = results.settle(|results| DiveProgress::of(file, dive, attempt, results));
+            let progress = results.settle(|results| DiveProgress::of(question, dive, attempt, results));
             !progress.is_done && progress.next.is_none()
         };
         let solution = dive.case.as_ref().and_then(|case| case.solution.as_ref());
@@ -107,7 +101,7 @@ impl Candidate {
         attempt.dive(&dive.name, DiveMove::Answer(String::new()));
     }
 
-    fn act(self, phase: Phase, question: &Question, attempt: &mut InterviewState, results: &mut Results) {
+    fn act(self, phase: Phase, question: &Question, attempt: &mut Attempt, results: &mut Results) {
         let brief = Brief::new(question, None);
         match phase {
             Phase::Ask => {

@@ -3,13 +3,13 @@
 mod data_model;
 mod deep_dives;
 
+use super::attempt::Attempt;
 use super::brief::{Brief, with_option};
 use super::candidates::Candidate;
 use super::exam::Exam;
 use super::facts::facts;
 use super::grade::Grade;
 use super::question::{ChoiceOption, Question, Requirement, Twist, named_in};
-use super::state::InterviewState;
 use super::topic_matcher::TopicMatcher;
 use super::verdict::Assessment;
 use super::work::Results;
@@ -45,7 +45,7 @@ pub fn mistakes(question: &Question, text: &str) -> Vec<ScenarioError> {
         checker.choices();
         checker.decisions();
         checker.twists();
-        checker.additions();
+        checker.hints_and_dives();
     }
     checker.found
 }
@@ -230,7 +230,7 @@ impl Checker<'_> {
                 );
             }
         }
-        self.usable(field, brief.as_told(|_| false).board(&InterviewState::default().first_drawing()));
+        self.usable(field, brief.as_told(|_| false).board(&Attempt::default().first_drawing()));
     }
 
     fn topics(&mut self) {
@@ -324,14 +324,15 @@ impl Checker<'_> {
     }
 
     fn play(&mut self, results: &mut Results) {
-        let question = self.question;
+        // Deep dives and the data model have checks of their own.
+        let question = &Question { deep_dives: Vec::new(), data_model: None, ..self.question.clone() };
         let (brief, strong) = (Brief::new(question, None), &question.candidates.strong);
         for ((name, candidate), expected) in
             Candidate::ALL.into_iter().zip([Grade::Right, Grade::Defensible, Grade::Wrong])
         {
             let field = format!("candidates.{name}");
             self.graded(&field, &brief, &candidate.drawing(question), expected, results);
-            let attempt = candidate.sit(question, 0, results);
+            let attempt = candidate.attempt(question, 0, results);
             let verdict = results.settle(|results| Assessment::of(question, &attempt, results));
             for skill in [&verdict.asking, &verdict.estimating, &verdict.designing] {
                 let problem = format!(

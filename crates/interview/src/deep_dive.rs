@@ -4,8 +4,7 @@ use super::attempt::{Attempt, DiveAnswers};
 use super::brief::has_part;
 use super::exam::{Exam, Examined};
 use super::grade::{Grade, Point};
-use super::question::Question;
-use super::question_file::{Case, DeepDive, QuestionFile};
+use super::question::{Case, DeepDive, Question};
 use super::work::{Results, Work};
 use faultline_challenge::rules::merged;
 use faultline_session::link::ShareLink;
@@ -49,25 +48,27 @@ impl Case {
 
 impl DiveProgress {
     pub fn of(
-        file: &QuestionFile,
+        question: &Question,
         dive: &DeepDive,
         attempt: &Attempt,
         results: &Results,
     ) -> Result<DiveProgress, Work> {
         let Some(answers) = attempt.answers_to(dive) else { return Ok(DiveProgress::default()) };
-        let first = dive.case.as_ref().map(|case| case.run(file, &attempt.drawing_for(file, dive), results));
+        let first =
+            dive.case.as_ref().map(|case| case.run(question, &attempt.drawing_for(question, dive), results));
         let Some((case, first)) = dive.case.as_ref().zip(first.transpose()?.flatten()) else {
             let is_done = dive.decision.is_none() || answers.decided.is_some();
             return Ok(DiveProgress { is_done, ..DiveProgress::default() });
         };
-        let brief = case.brief(file);
+        let brief = case.brief(question);
         let changed = answers.changed.as_ref().map(|drawing| Exam::without_advice(&brief, drawing, results));
         let runs = Vec::from_iter([first].into_iter().chain(changed.transpose()?));
         let mut progress = DiveProgress { says: brief.say(&case.says), runs, ..DiveProgress::default() };
         let next =
             if progress.copes() { Some(&case.held) } else { answers.has_accepted.then_some(&case.broke) };
         progress.next = next.map(|next| brief.say(next));
-        progress.solved = (answers.has_accepted && !progress.copes()).then(|| case.solved(file)).flatten();
+        progress.solved =
+            (answers.has_accepted && !progress.copes()).then(|| case.solved(question)).flatten();
         progress.is_done = progress.next.is_some() && answers.follow_up.is_some();
         Ok(progress)
     }

@@ -7,16 +7,15 @@ use super::deep_dive::DiveProgress;
 use super::exam::Exam;
 use super::follow_up::follow_ups_on;
 use super::grade::{Grade, Point};
+use super::phase::Phase;
 use super::question::Question;
-use super::question_file::QuestionFile;
-use super::state::Phase;
 use super::verdict::{Skill, count, not_reached};
 use super::work::{Results, Work};
 use faultline_texts::text;
 
 /// Rates the predictions about `exam`, which has the first design as it was drawn, and the cases.
 pub(crate) fn defending(
-    file: &QuestionFile,
+    question: &Question,
     attempt: &Attempt,
     exam: &Exam,
     results: &Results,
@@ -26,7 +25,7 @@ pub(crate) fn defending(
         return Ok(not_reached(title));
     }
     let mut predictions = Vec::new();
-    for follow_up in follow_ups_on(file, exam, results)? {
+    for follow_up in follow_ups_on(question, exam, results)? {
         let predicted = attempt.predictions.get(&follow_up.key);
         let judged = follow_up.judged(predicted).into_iter().filter(|_| predicted.is_some());
         predictions.extend(judged.enumerate().map(|(place, point)| match place {
@@ -35,11 +34,11 @@ pub(crate) fn defending(
         }));
     }
     let mut cases = Vec::new();
-    for dive in &file.deep_dives {
-        cases.extend(DiveProgress::of(file, dive, attempt, results)?.point(dive));
+    for dive in &question.deep_dives {
+        cases.extend(DiveProgress::of(question, dive, attempt, results)?.point(dive));
     }
     let decisions =
-        Vec::from_iter(file.deep_dives.iter().filter_map(|dive| dive.decided(attempt.answers_to(dive)?)));
+        Vec::from_iter(question.deep_dives.iter().filter_map(|dive| dive.decided(attempt.answers_to(dive)?)));
     let right = |points: &[Point]| count(points, Grade::Right);
     let sentences = [
         (!predictions.is_empty()).then(|| {
@@ -55,9 +54,9 @@ pub(crate) fn defending(
         return Ok(Skill { title, grade: None, said: text!("skill.defending.nothing").to_string(), points });
     }
     // In format version 2, a candidate who has ticked few points lowers their own rating.
-    let (ticked, to_tick) = ticks(file, attempt);
-    let is_lowered = !file.is_architecture_first() && ticked > 0 && ticked * 2 < to_tick;
-    let is_too_few = attempt.needs_two_answers() && points.len() < 2;
+    let (ticked, to_tick) = ticks(question, attempt);
+    let is_lowered = !question.is_architecture_first() && ticked > 0 && ticked * 2 < to_tick;
+    let is_too_few = attempt.needs_two_answers && points.len() < 2;
     let grade = Grade::together(&points).min(Grade::of(!is_lowered && !is_too_few, true));
     let feedback = if grade < Grade::together(&points) && is_too_few {
         text!("skill.defending.too-few", said = feedback)
@@ -82,10 +81,10 @@ fn ticks(question: &Question, attempt: &Attempt) -> (usize, usize) {
 }
 
 /// Sums up what the candidate has marked in their own answers.
-pub fn own_assessment(file: &QuestionFile, attempt: &Attempt) -> Skill {
-    let (ticked, to_tick) = ticks(file, attempt);
+pub fn own_assessment(question: &Question, attempt: &Attempt) -> Skill {
+    let (ticked, to_tick) = ticks(question, attempt);
     let dives = Vec::from_iter(
-        file.deep_dives.iter().filter_map(|dive| Some(dive.marked(attempt.answers_to(dive)?))),
+        question.deep_dives.iter().filter_map(|dive| Some(dive.marked(attempt.answers_to(dive)?))),
     );
     let [mid, senior, staff] = [0, 1, 2].map(|level| {
         dives.iter().fold((0, 0), |(marked, all), dive| (marked + dive[level].0, all + dive[level].1))

@@ -6,37 +6,19 @@ use super::brief::Brief;
 use super::defence::own_assessment;
 use super::grade::{Grade, Point};
 use super::question::Question;
-use super::question_file::QuestionFile;
-use super::state::InterviewState;
 use super::topic_matcher::TopicMatcher;
 use super::verdict::{Assessment, Skill};
 use faultline_report::markdown::escape;
 use faultline_texts::text;
 
-/// Renders a finished interview as Markdown. `site` is the page's URL before the `#`, used for links.
-pub fn markdown(question: &Question, attempt: &InterviewState, verdict: &Assessment, site: &str) -> String {
-    attempt_as_markdown(&question.clone().into(), &attempt.clone().into(), verdict, site)
-}
-
-/// Renders a finished interview with its deep dives as Markdown.
-pub fn attempt_as_markdown(
-    file: &QuestionFile,
-    attempt: &Attempt,
-    verdict: &Assessment,
-    site: &str,
-) -> String {
-    with_data_model(file, attempt, verdict, None, site)
-}
-
-/// Renders a finished interview as Markdown, with the rating of its data model.
-pub fn with_data_model(
-    file: &QuestionFile,
+/// Renders a finished interview as Markdown, with the rating of its data model. `site` is the page's URL before the `#`.
+pub fn markdown(
+    question: &Question,
     attempt: &Attempt,
     verdict: &Assessment,
     model: Option<&Skill>,
     site: &str,
 ) -> String {
-    let question = &file.question;
     let point = |Point { grade, title, said: feedback, address, walkthrough, .. }: &Point| {
         let links = [(text!("room.open-run"), address), (text!("room.open-step"), walkthrough)];
         let link = String::from_iter(
@@ -50,7 +32,7 @@ pub fn with_data_model(
         attempt.address().map(|address| format!("[{}]({site}{address})", text!("room.open-interview"))),
     );
     parts.extend([format!("## {}", text!("room.decisive")), escape(&verdict.decisive)]);
-    for skill in verdict.skills_with(model).into_iter().chain([&own_assessment(file, attempt)]) {
+    for skill in verdict.skills_with(model).into_iter().chain([&own_assessment(question, attempt)]) {
         parts.extend([
             format!("## {}: {}", skill.title, skill.grade.map_or("–", Grade::strength)),
             escape(&skill.said),
@@ -77,7 +59,7 @@ pub fn with_data_model(
             parts.push(checkbox(attempt.has_ticked(&decision.name, number), words));
         }
     }
-    for (dive, own) in file.deep_dives.iter().filter_map(|dive| Some((dive, attempt.answers_to(dive)?))) {
+    for (dive, own) in question.deep_dives.iter().filter_map(|dive| Some((dive, attempt.answers_to(dive)?))) {
         parts.push(format!("### {}", escape(&text!("dive.title", title = dive.title))));
         parts.push(escape(&dive.ask));
         let words = [Some(&own.answer), own.follow_up.as_ref()].into_iter().flatten();

@@ -1,8 +1,8 @@
 //! System-design interviews: a candidate asks, estimates, draws and defends, and simulation grades their
 //! design.
 //!
-//! A [`question_file`] has a [`question`] and its deep dives. An [`attempt`] holds everything that one candidate has
-//! said and drawn, most of it in its [`state`]. The [`topic_matcher`] matches typed questions to answers. A [`brief`]
+//! A [`question`] is a data file. An [`attempt`] holds everything that one candidate has
+//! said and drawn in each [`phase`]. The [`topic_matcher`] matches typed questions to answers. A [`brief`]
 //! holds the current requirements, and builds a scenario from a drawing. An [`exam`] evaluates a drawing against a
 //! brief by runs and fault searches, using the metrics in [`facts`]. A [`review`] then tells wrong [`durations`] from
 //! a wrong [`pattern`], and a [`comparison`] lists what the model answer has otherwise.
@@ -37,11 +37,10 @@ pub mod grade;
 mod metric;
 pub mod names;
 pub mod pattern;
+pub mod phase;
 pub mod question;
-pub mod question_file;
 mod repair;
 pub mod review;
-pub mod state;
 pub mod topic_matcher;
 mod trial;
 mod tuning;

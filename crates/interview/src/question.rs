@@ -1,7 +1,12 @@
 //! An interview question as a data file: `static/interviews/<name>.json`. `docs/authoring/interviews.md` says how to write one.
 
+mod deep_dives;
+
+pub use deep_dives::{Case, DeepDive, DiveDecision, DiveOption, Hint};
+
+use super::brief::has_part;
 use super::check::mistakes;
-use super::question_file::{ADDED_FIELDS, FILE_KIND, read_fields};
+use super::data_model::ModelTask;
 use faultline_quantity::Unit;
 use faultline_report::bound::Bound;
 use faultline_scenario::ScenarioError;
@@ -57,6 +62,12 @@ pub struct Question {
     pub decisions: Vec<Decision>,
     pub twists: Vec<Twist>,
     pub candidates: Candidates,
+    #[serde(default)]
+    pub hints: Vec<Hint>,
+    #[serde(default)]
+    pub deep_dives: Vec<DeepDive>,
+    #[serde(default)]
+    pub data_model: Option<ModelTask>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, serde::Serialize)]
@@ -283,16 +294,14 @@ impl Question {
     pub fn read(text: &str) -> Result<Question, ScenarioError> {
         let file = FileChecker::new(text);
         let version = file.tree["version"].as_f64();
-        if version == Some(f64::from(QUESTION_VERSION)) {
-            return read_fields(text, |field| !ADDED_FIELDS.contains(&field));
-        }
-        if let Some(version) = version.filter(|version| *version != 2.0) {
+        if let Some(version) = version.filter(|version| ![2.0, QUESTION_VERSION.into()].contains(version)) {
             let problem = format!("is {version}; this program reads versions 1 to {QUESTION_VERSION}");
             return file.wrong("version", problem);
         }
-        match ADDED_FIELDS.iter().find(|field| version.is_some() && file.tree.get(field).is_some()) {
+        let is_too_new = |field: &&str| version == Some(2.0) && file.tree.get(field).is_some();
+        match ["hints", "deep_dives", "data_model"].into_iter().find(is_too_new) {
             Some(field) => file.wrong(field, format!("needs `\"version\": {QUESTION_VERSION}`")),
-            None => read_file(text, |_| Vec::new()).map_err(|error| error.in_file(FILE_KIND)),
+            None => read_file(text, |_| Vec::new()).map_err(|error| error.in_file("interview question")),
         }
     }
 
@@ -330,6 +339,12 @@ impl Question {
             })
         };
         self.choices.iter().map(option).collect()
+    }
+
+    /// Returns the hints that may stand beside a drawing.
+    pub fn hints_for(&self, drawing: &Value, is_mock: bool) -> Vec<&str> {
+        let is_due = |hint: &&Hint| !is_mock || hint.with.iter().any(|kind| has_part(drawing, kind));
+        self.hints.iter().filter(is_due).map(|hint| hint.says.as_str()).collect()
     }
 
     /// Returns the topics whose answers reveal a requirement.

@@ -1,17 +1,16 @@
 //! The final assessment of an interview: six graded skills with evidence, the deciding factor, and what to
 //! practise.
 
-use super::attempt::Attempt;
+use super::attempt::{Attempt, SECONDS};
 use super::brief::Brief;
 use super::choices::{self, SubmittedDrawing};
 use super::defence::defending;
 use super::exam::{Exam, Examined};
 use super::grade::{Grade, Point};
 use super::metric::Metric;
+use super::phase::Phase;
 use super::question::{Decision, Estimate, Question, Requirement, named_in};
-use super::question_file::QuestionFile;
 use super::review::Review;
-use super::state::{InterviewState, Phase, SECONDS};
 use super::topic_matcher::TopicMatcher;
 use super::work::{Results, Work};
 use faultline_quantity::Unit;
@@ -49,19 +48,14 @@ pub struct Skill {
 }
 
 impl Assessment {
-    /// Assesses an interview without deep dives, in which no durations were named.
-    pub fn of(question: &Question, attempt: &InterviewState, results: &Results) -> Result<Assessment, Work> {
-        Assessment::of_attempt(&question.clone().into(), &attempt.clone().into(), results)
-    }
-
-    pub fn of_attempt(file: &QuestionFile, attempt: &Attempt, results: &Results) -> Result<Assessment, Work> {
-        let (question, twist) = (&file.question, attempt.twist(file));
+    pub fn of(question: &Question, attempt: &Attempt, results: &Results) -> Result<Assessment, Work> {
+        let twist = attempt.twist(question);
         let (brief, twisted) = (Brief::new(question, None), Brief::new(question, twist));
         let Review { mut exam, as_drawn, .. } = attempt.review(question, false, results)?;
         if let Some(repaired) = attempt.repaired() {
             credit_repairs(&mut exam, &Exam::of(&brief, repaired, results)?);
         }
-        let model = attempt.model_skill(file, results)?;
+        let model = attempt.model_skill(question, results)?;
         let changed =
             twist.map(|_| attempt.review(question, true, results)).transpose()?.map(|review| review.exam);
         let first = SubmittedDrawing { brief: &brief, drawing: attempt.first_drawing(), exam: &exam };
@@ -77,7 +71,7 @@ impl Assessment {
             asking: asking(&brief, attempt, &exam),
             estimating: estimating(&brief, attempt),
             designing: designing(question, attempt, &exam),
-            defending: defending(file, attempt, &as_drawn, results)?,
+            defending: defending(question, attempt, &as_drawn, results)?,
             reacting: changed
                 .as_ref()
                 .map_or_else(|| not_reached(text!("skill.reacting")), |changed| reacting(&exam, changed)),
@@ -105,7 +99,7 @@ impl Assessment {
     fn decisive(
         &self,
         question: &Question,
-        attempt: &InterviewState,
+        attempt: &Attempt,
         exam: &Exam,
         changed: Option<&Exam>,
         model: Option<&Skill>,
@@ -172,7 +166,7 @@ pub(crate) fn count(points: &[Point], grade: Grade) -> usize {
 
 /// Grades the candidate's clarifying questions. An omitted question is wrong only if the design then missed a
 /// requirement that it would have revealed.
-fn asking(brief: &Brief, attempt: &InterviewState, exam: &Exam) -> Skill {
+fn asking(brief: &Brief, attempt: &Attempt, exam: &Exam) -> Skill {
     let question = brief.question;
     let mut points = Vec::new();
     for topic in question.useful_topics() {
@@ -210,7 +204,7 @@ fn asking(brief: &Brief, attempt: &InterviewState, exam: &Exam) -> Skill {
     }
 }
 
-fn estimating(brief: &Brief, attempt: &InterviewState) -> Skill {
+fn estimating(brief: &Brief, attempt: &Attempt) -> Skill {
     if !attempt.has_reached(Phase::Estimate) {
         return not_reached(text!("skill.estimating"));
     }
@@ -222,7 +216,7 @@ fn estimating(brief: &Brief, attempt: &InterviewState) -> Skill {
 
 /// Grades a numeric estimate: full credit within its tolerance factor, and partial credit within the square
 /// of that factor.
-pub fn estimated(brief: &Brief, attempt: &InterviewState, estimate: &Estimate) -> Point {
+pub fn estimated(brief: &Brief, attempt: &Attempt, estimate: &Estimate) -> Point {
     let right = brief.number(&estimate.formula).unwrap_or(f64::NAN);
     let given = attempt.estimates.get(&estimate.name).copied();
     let factor =
@@ -240,11 +234,11 @@ pub fn estimated(brief: &Brief, attempt: &InterviewState, estimate: &Estimate) -
 
 /// Returns whether showing an estimate's solution would reveal a requirement that the candidate has not asked
 /// about.
-pub fn gives_away(question: &Question, attempt: &InterviewState, estimate: &Estimate) -> bool {
+pub fn gives_away(question: &Question, attempt: &Attempt, estimate: &Estimate) -> bool {
     named_in(&estimate.formula).chain(named_in(&estimate.working)).any(|name| !attempt.knows(question, name))
 }
 
-fn designing(question: &Question, attempt: &InterviewState, exam: &Exam) -> Skill {
+fn designing(question: &Question, attempt: &Attempt, exam: &Exam) -> Skill {
     if !attempt.has_reached(Phase::Draw) {
         return not_reached(text!("skill.designing"));
     }
@@ -262,7 +256,7 @@ fn designing(question: &Question, attempt: &InterviewState, exam: &Exam) -> Skil
 }
 
 /// Says why the board showed another bill, if it did: it has only the traffic and the data that were asked for.
-fn unbilled(question: &Question, attempt: &InterviewState) -> Option<String> {
+fn unbilled(question: &Question, attempt: &Attempt) -> Option<String> {
     let is_billed = |one: &&Requirement| {
         let mut stored = question.keeps.iter().flat_map(|kept| named_in(&kept.megabytes));
         one.assumed.is_some() || stored.any(|name| name == one.name)

@@ -8,14 +8,13 @@ use super::output::{Answers, print_json};
 use super::{VIOLATED, guided_interview, print, questions};
 use clap::Subcommand;
 use clap::builder::PossibleValuesParser;
+use faultline_interview::attempt::Exchange;
 use faultline_interview::brief::Brief;
 use faultline_interview::calibration::Calibration;
 use faultline_interview::candidates::Candidate;
 use faultline_interview::check::{disproved, disproved_model, mistakes};
-use faultline_interview::export::with_data_model;
+use faultline_interview::export::markdown;
 use faultline_interview::question::{Question, is_guided};
-use faultline_interview::question_file::QuestionFile;
-use faultline_interview::state::Exchange;
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::verdict::Assessment;
 use faultline_interview::work::Results;
@@ -79,7 +78,7 @@ pub fn run(command: &InterviewCommand) -> Result<ExitCode, CommandError> {
         InterviewCommand::Show { file, source: true, .. } => print(&questions::text(file)?).map(|()| true)?,
         InterviewCommand::Show { file, candidate, json, .. } => show(file, candidate, *json)?,
         InterviewCommand::Ask { file, questions, json } => {
-            ask(&*questions::read(file)?, questions, Answers::new(*json))?
+            ask(&questions::read(file)?, questions, Answers::new(*json))?
         }
         InterviewCommand::Try(options) => options.run()?,
         InterviewCommand::Model(options) => options.run()?,
@@ -134,8 +133,7 @@ fn show(file: &Path, name: &str, json: bool) -> Result<bool, CommandError> {
     if is_guided(&text) {
         return guided_interview::show(file, &text, json);
     }
-    let Ok(question) =
-        QuestionFile::parse(&text).inspect_err(|error| eprintln!("{}: {error}", file.display()))
+    let Ok(question) = Question::parse(&text).inspect_err(|error| eprintln!("{}: {error}", file.display()))
     else {
         return Ok(false);
     };
@@ -143,13 +141,13 @@ fn show(file: &Path, name: &str, json: bool) -> Result<bool, CommandError> {
         Candidate::ALL.into_iter().find(|(own, _)| *own == name).expect("clap has checked it");
     let mut results = Results::with_threads(super::sweep::jobs());
     let attempt = candidate.attempt(&question, 0, &mut results);
-    let verdict = results.settle(|results| Assessment::of_attempt(&question, &attempt, results));
+    let verdict = results.settle(|results| Assessment::of(&question, &attempt, results));
     let model = results.settle(|results| attempt.model_skill(&question, results));
     if json {
         let answer = json!({"candidate": name, "verdict": verdict, "data_model": model, "sitting": attempt, "address": attempt.address().ok()});
         return print_json(&answer).map(|()| true);
     }
-    print(&with_data_model(&question, &attempt, &verdict, model.as_ref(), "")).map(|()| true)
+    print(&markdown(&question, &attempt, &verdict, model.as_ref(), "")).map(|()| true)
 }
 
 fn ask(question: &Question, questions: &[String], mut answers: Answers) -> Result<bool, CommandError> {

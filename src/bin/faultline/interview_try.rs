@@ -11,7 +11,7 @@ use faultline_interview::comparison::Comparison;
 use faultline_interview::durations::Durations;
 use faultline_interview::exam::{Examined, Progress};
 use faultline_interview::grade::Grade;
-use faultline_interview::question_file::QuestionFile;
+use faultline_interview::question::Question;
 use faultline_interview::review::Review;
 use faultline_interview::work::Results;
 use faultline_markup::{Align, columns};
@@ -51,7 +51,7 @@ fn choice(written: &str) -> Result<(String, String), &'static str> {
 
 /// Returns a question's requirements: as they are, after a twist, or in the case of a deep dive.
 pub fn brief_of<'f>(
-    file: &'f QuestionFile,
+    file: &'f Question,
     twist: Option<&str>,
     dive: Option<&str>,
 ) -> Result<Brief<'f>, UnknownName> {

@@ -2,8 +2,7 @@
 
 use super::error::CommandError;
 use super::input;
-use faultline_interview::question::is_guided;
-use faultline_interview::question_file::QuestionFile;
+use faultline_interview::question::{Question, is_guided};
 use faultline_scenario::ScenarioError;
 use faultline_scenario::error::UnknownName;
 use serde_json::Value;
@@ -42,7 +41,7 @@ pub fn text(asked: &Path) -> Result<String, CommandError> {
 }
 
 /// Reads a question in which the candidate draws a design.
-pub fn read(file: &Path) -> Result<QuestionFile, CommandError> {
+pub fn read(file: &Path) -> Result<Question, CommandError> {
     let text = text(file)?;
     let question = if is_guided(&text) {
         Err(ScenarioError::wrong(
@@ -50,15 +49,15 @@ pub fn read(file: &Path) -> Result<QuestionFile, CommandError> {
             "is 1; only a question of version 2 or 3 takes typed questions and drawn designs",
         ))
     } else {
-        QuestionFile::parse(&text)
+        Question::parse(&text)
     };
     question.map_err(|error| CommandError::Scenario { path: file.to_path_buf(), error })
 }
 
 /// Parses the latest edition of a bundled question. It reads no file.
-pub fn bundled(name: &str) -> Result<QuestionFile, UnknownName> {
+pub fn bundled(name: &str) -> Result<Question, UnknownName> {
     match QUESTIONS.iter().find(|(own, _)| *own == name) {
-        Some((_, text)) => Ok(QuestionFile::parse(text).expect("a test reads it")),
+        Some((_, text)) => Ok(Question::parse(text).expect("a test reads it")),
         None => Err(UnknownName::new(
             "question",
             name,

@@ -2,7 +2,6 @@
 
 use super::Checker;
 use crate::data_model::{ModelReview, ModelTask};
-use crate::question_file::Additions;
 use crate::work::Results;
 
 const REQUESTS_MAX: usize = 6;
@@ -45,14 +44,14 @@ impl Checker<'_> {
 
     /// Checks that each sound sample has no mistake, and that each other one has exactly its own.
     pub(super) fn model_samples(&mut self, results: &mut Results) {
-        let Some(task) = Additions::read(self.file.text).unwrap_or_default().data_model else { return };
+        let Some(task) = &self.question.data_model else { return };
         for (at, sample) in task.samples.iter().enumerate() {
             let review = ModelReview::of(
-                &task,
-                &sample.answer(&task),
+                task,
+                &sample.answer(task),
                 &sample.drawing(&self.question.candidates.strong),
             );
-            let found = results.settle(|results| review.mistakes(&task, results));
+            let found = results.settle(|results| review.mistakes(task, results));
             let field = format!("data_model.samples[{at}]");
             match found.iter().find(|(mistake, _)| Some(*mistake) != sample.mistake) {
                 Some((mistake, said)) => {

@@ -4,8 +4,7 @@ use super::Checker;
 use crate::brief::Brief;
 use crate::exam::Exam;
 use crate::grade::Grade;
-use crate::question::Requirement;
-use crate::question_file::{Additions, Case, DiveOption};
+use crate::question::{Case, DiveOption, Question, Requirement};
 use crate::work::Results;
 use faultline_challenge::rules::merged;
 use faultline_report::sentence::say;
@@ -15,11 +14,8 @@ const HINTS_MAX: usize = 20;
 const FAULTS_MAX: usize = 8;
 
 impl Checker<'_> {
-    pub(super) fn additions(&mut self) {
-        let Additions { hints, deep_dives, data_model } = match Additions::read(self.file.text) {
-            Ok(additions) => additions,
-            Err(error) => return self.found.push(error),
-        };
+    pub(super) fn hints_and_dives(&mut self) {
+        let Question { hints, deep_dives, data_model, .. } = self.question;
         self.found.extend(self.file.count("hints", hints.len(), 0, HINTS_MAX).err());
         for (at, hint) in hints.iter().enumerate().take(HINTS_MAX) {
             let field = format!("hints[{at}].with");
@@ -43,7 +39,7 @@ impl Checker<'_> {
                 self.dive_decision(&format!("{field}.decision.options"), &decision.options);
             }
         }
-        if let Some(task) = &data_model {
+        if let Some(task) = data_model {
             self.data_model(task);
         }
     }
@@ -94,7 +90,7 @@ impl Checker<'_> {
     /// Checks that each case tells two designs apart, and that its solution meets the question's requirements too.
     pub(super) fn cases(&mut self, results: &mut Results) {
         let (question, strong) = (self.question, &self.question.candidates.strong);
-        let dives = Additions::read(self.file.text).unwrap_or_default().deep_dives;
+        let dives = &question.deep_dives;
         for (at, case) in dives.iter().enumerate().filter_map(|(at, dive)| Some((at, dive.case.as_ref()?))) {
             let (field, brief) = (format!("deep_dives[{at}].case"), case.brief(question));
             let [copes, fails] = [&case.solution, &case.fails]

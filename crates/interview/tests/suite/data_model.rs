@@ -7,8 +7,8 @@ use faultline_interview::check::disproved_model;
 use faultline_interview::data_model::{Mistake, ModelAnswer, ModelReview};
 use faultline_interview::deep_dive::DiveProgress;
 use faultline_interview::grade::Grade;
-use faultline_interview::question_file::QuestionFile;
-use faultline_interview::state::{InterviewState, Phase};
+use faultline_interview::phase::Phase;
+use faultline_interview::question::Question;
 use faultline_interview::verdict::Assessment;
 use faultline_interview::work::Results;
 use serde_json::{Value, json};
@@ -25,8 +25,8 @@ const TWO_READS: &str = "SELECT list_name FROM lists WHERE list_id = :list;
 const ONE_READ: &str =
     "SELECT address, list_name FROM members WHERE list_id = ? ORDER BY member_id DESC LIMIT 5";
 
-fn sample() -> QuestionFile {
-    QuestionFile::parse(QUESTION).unwrap()
+fn sample() -> Question {
+    Question::parse(QUESTION).unwrap()
 }
 
 fn sharded() -> Value {
@@ -199,7 +199,7 @@ fn a_bucket_of_the_candidates_own_is_answered_with_the_column_to_use() {
 #[test]
 fn only_a_guard_that_refuses_the_second_buyer_ends_the_race() {
     let question = include_str!("../../../../static/interviews/booking-seats.json");
-    let task = QuestionFile::parse(question).unwrap().data_model.unwrap();
+    let task = Question::parse(question).unwrap().data_model.unwrap();
     let seat = "WHERE concert_id = :concert AND seat = :seat";
     let update = format!("UPDATE seats SET state = 1, holder_id = :buyer {seat}");
     let insert =
@@ -244,7 +244,7 @@ fn only_a_guard_that_refuses_the_second_buyer_ends_the_race() {
 #[test]
 fn a_wallet_needs_a_transaction_a_relative_update_and_a_unique_transfer() {
     let question = include_str!("../../../../static/interviews/wallet.json");
-    let task = QuestionFile::parse(question).unwrap().data_model.unwrap();
+    let task = Question::parse(question).unwrap().data_model.unwrap();
     let sound = task.samples[0].answer(&task);
     let lock = "BEGIN; SELECT balance FROM accounts WHERE account_id = :account FOR UPDATE;";
     let early_lock = lock.replace("BEGIN;", "") + " BEGIN;";
@@ -294,7 +294,7 @@ fn a_stored_interview_keeps_its_model_and_an_older_one_gets_no_row() {
     assert_eq!(Attempt::from_json(&stored.to_json()).unwrap(), stored);
     let skill = results.settle(|results| stored.model_skill(&file, results)).unwrap();
     assert_eq!((skill.grade, skill.said.as_str()), (Some(Grade::Defensible), "A scatter on the hot path."));
-    let older = Attempt::from(InterviewState::clone(&stored));
+    let older = Attempt { data_model: None, ..stored.clone() };
     assert_eq!(results.settle(|results| older.model_skill(&file, results)), None);
     let answer = stored.data_model().unwrap();
     assert_eq!(ModelAnswer::from_sql(&answer.as_sql()).as_sql(), answer.as_sql());
@@ -322,7 +322,7 @@ fn a_dive_without_a_run_ends_with_a_decision_and_one_answer_is_not_strong() {
     let mut rated = |moves: &[(&str, DiveMove)]| {
         let mut attempt = attempt.clone();
         moves.iter().for_each(|(dive, step)| attempt.dive(dive, step.clone()));
-        results.settle(|results| Assessment::of_attempt(&file, &attempt, results)).defending.grade
+        results.settle(|results| Assessment::of(&file, &attempt, results)).defending.grade
     };
     let decide = |option: &str| ("bounces", DiveMove::Decide(option.into()));
     assert_eq!(rated(&[decide("retry"), decide("stop")]), Some(Grade::Wrong), "the first choice counts");
@@ -341,9 +341,8 @@ fn a_miss_that_is_repaired_during_the_defence_is_defensible() {
     lossy["parts"]["db"]["database"] =
         json!({"redo_log_sync": {"every_ms": 1000}, "binlog_sync": {"every_ms": 1000}});
     (attempt.drawn, attempt.phase) = (Some(lossy), Phase::Defend);
-    let mut grade = |attempt: &Attempt| {
-        results.settle(|results| Assessment::of_attempt(&file, attempt, results)).designing.grade
-    };
+    let mut grade =
+        |attempt: &Attempt| results.settle(|results| Assessment::of(&file, attempt, results)).designing.grade;
     assert_eq!(grade(&attempt), Some(Grade::Wrong));
     attempt.repair();
     assert!(attempt.is_at_board());
@@ -357,8 +356,7 @@ fn a_miss_that_is_repaired_during_the_defence_is_defensible() {
 
 #[test]
 fn bundled_questions_have_samples_and_every_dive_ends_with_a_check() {
-    let files =
-        Vec::from_iter(all().iter().map(|question| QuestionFile::parse(&text(&question.name)).unwrap()));
+    let files = Vec::from_iter(all().iter().map(|question| Question::parse(&text(&question.name)).unwrap()));
     assert!(files.iter().filter(|file| file.data_model.is_some()).count() >= 12);
     for file in files {
         for dive in &file.deep_dives {

@@ -7,28 +7,27 @@ use faultline_interview::attempt::{Attempt, DiveMove};
 use faultline_interview::deep_dive::DiveProgress;
 use faultline_interview::defence::own_assessment;
 use faultline_interview::exam::Exam;
-use faultline_interview::export::attempt_as_markdown;
+use faultline_interview::export::markdown;
 use faultline_interview::follow_up::follow_ups_on;
 use faultline_interview::grade::Grade;
-use faultline_interview::question::ChoiceOption;
-use faultline_interview::question_file::QuestionFile;
-use faultline_interview::state::{InterviewState, Phase};
+use faultline_interview::phase::Phase;
+use faultline_interview::question::{ChoiceOption, Question};
 use faultline_interview::verdict::Assessment;
 use faultline_interview::work::Results;
 use serde_json::json;
 
-fn file(name: &str) -> QuestionFile {
-    QuestionFile::parse(&text(name)).unwrap()
+fn file(name: &str) -> Question {
+    Question::parse(&text(name)).unwrap()
 }
 
 /// A small question. Its first deep dive pauses the provider, and its second has no case.
-fn sample() -> QuestionFile {
-    QuestionFile::parse(include_str!("../../../../tests/released/5/question-with-deep-dives.json")).unwrap()
+fn sample() -> Question {
+    Question::parse(include_str!("../../../../tests/released/5/question-with-deep-dives.json")).unwrap()
 }
 
 /// Returns an attempt that has come to its defence. If `is_direct`, the service calls the provider itself.
-fn defending(file: &QuestionFile, is_direct: bool) -> Attempt {
-    let mut attempt = Attempt::from(InterviewState::new(file, true, 0));
+fn defending(file: &Question, is_direct: bool) -> Attempt {
+    let mut attempt = Attempt::begin(file, true, 0);
     let fails = file.deep_dives[0].case.as_ref().unwrap().fails.clone().filter(|_| is_direct);
     attempt.drawn = Some(merged(&file.candidates.strong, &fails.unwrap_or(json!({}))));
     attempt.phase = Phase::Defend;
@@ -87,8 +86,7 @@ fn words_earn_no_rating_and_marks_are_the_candidates_own() {
     let mut attempt = defending(&file, false);
     attempt.reasons = file.decisions.iter().map(|one| (one.name.clone(), "banana".to_string())).collect();
     answer(&mut attempt, "bounces");
-    let mut verdict =
-        |attempt: &Attempt| results.settle(|results| Assessment::of_attempt(&file, attempt, results));
+    let mut verdict = |attempt: &Attempt| results.settle(|results| Assessment::of(&file, attempt, results));
     let before = verdict(&attempt);
     assert_eq!(before.defending.grade, None);
     [0, 2].into_iter().for_each(|point| attempt.dive("bounces", DiveMove::Mark(point)));
@@ -99,7 +97,7 @@ fn words_earn_no_rating_and_marks_are_the_candidates_own() {
         own.grade.is_none() && own.said.contains("1 of 1 mid-level, 0 of 1 senior and 1 of 1 staff"),
         "{own:?}"
     );
-    assert!(attempt_as_markdown(&file, &attempt, &before, "").contains("**A staff answer adds**\n\n- [x]"));
+    assert!(markdown(&file, &attempt, &before, None, "").contains("**A staff answer adds**\n\n- [x]"));
 }
 
 #[test]
@@ -127,7 +125,6 @@ fn a_stored_attempt_has_its_deep_dives_and_opens_as_a_state_too() {
         300.0
     );
     assert_eq!(Attempt::decode(attempt.address().unwrap().rsplit('/').next().unwrap()).unwrap(), attempt);
-    assert_eq!(InterviewState::from_json(json).unwrap(), *attempt);
 }
 
 #[test]
@@ -136,7 +133,10 @@ fn every_question_has_three_deep_dives_and_runs_at_least_one() {
         let file = file(&question.name);
         assert_eq!(file.deep_dives.len(), 3, "{}", file.name);
         assert!(file.deep_dives.iter().any(|dive| dive.case.is_some()), "{}", file.name);
-        assert_eq!(Phase::planned(&file).iter().map(|(_, minutes)| minutes).sum::<u32>(), 45);
+        assert_eq!(
+            Attempt::begin(&file, true, 0).planned(&file).iter().map(|(_, minutes)| minutes).sum::<u32>(),
+            45
+        );
     }
 }
 
@@ -163,7 +163,7 @@ fn no_choice_is_won_by_its_length_or_its_place() {
     for (name, guess) in guesses {
         let (mut won, mut by_chance) = (0.0, 0.0);
         for question in all() {
-            let attempt = Attempt::from(InterviewState::new(&question, true, 0));
+            let attempt = Attempt::begin(&question, true, 0);
             for choice in &question.choices {
                 let options = attempt.options_of(choice);
                 won += f64::from(guess(&options).sound);
@@ -186,7 +186,7 @@ fn no_choice_is_won_by_its_length_or_its_place() {
 #[test]
 fn the_options_come_after_the_candidates_own_words() {
     let file = file("payment");
-    let mut attempt = Attempt::from(InterviewState::new(&file, true, 0));
+    let mut attempt = Attempt::begin(&file, true, 0);
     attempt.phase = Phase::Model;
     assert!(attempt.withholds_options(&file) && attempt.may_explain());
     attempt.show_options();

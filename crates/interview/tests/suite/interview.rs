@@ -2,6 +2,7 @@
 
 use faultline_challenge::bundled;
 use faultline_challenge::rules::merged;
+use faultline_interview::attempt::{Attempt, SECONDS};
 use faultline_interview::brief::Brief;
 use faultline_interview::candidates::Candidate;
 use faultline_interview::check::disproved;
@@ -9,8 +10,8 @@ use faultline_interview::exam::{Exam, admitted};
 use faultline_interview::export::markdown;
 use faultline_interview::follow_up::follow_ups;
 use faultline_interview::grade::Grade;
+use faultline_interview::phase::Phase;
 use faultline_interview::question::{Level, Question, Requirement};
-use faultline_interview::state::{InterviewState, Phase, SECONDS};
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::verdict::{Assessment, estimated, gives_away};
 use faultline_interview::work::Results;
@@ -133,7 +134,7 @@ proptest! {
     #[test]
     fn an_answer_stays_told_whatever_is_typed_after_it(typed in prop::collection::vec("\\PC{1,60}", 100)) {
         let question = question("url-shortener");
-        let (hearing, mut attempt) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
+        let (hearing, mut attempt) = (TopicMatcher::new(&question), Attempt::begin(&question, false, 0));
         attempt.ask(&hearing, "budget?");
         typed.iter().for_each(|typed| attempt.ask(&hearing, typed));
         prop_assert!(attempt.knows(&question, "budget") && attempt.exchanges.len() <= 80);
@@ -143,7 +144,7 @@ proptest! {
 #[test]
 fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
     let question = question("url-shortener");
-    let mut attempt = InterviewState::new(&question, false, 0);
+    let mut attempt = Attempt::begin(&question, false, 0);
     let rate = |brief: Brief| brief.board(&question.candidates.strong).expect("it runs").workload.rate_per_s;
     assert!(
         rate(attempt.told(&question)) * 10.0 < rate(Brief::new(&question, None)),
@@ -156,7 +157,7 @@ fn what_was_never_asked_is_not_told_and_is_judged_all_the_same() {
 
     let (question, mut results) =
         (super::verdicts::with_only("url-shortener", &["kept"]), Results::default());
-    let careless = Candidate::Careless.sit(&question, 0, &mut results);
+    let careless = Candidate::Careless.attempt(&question, 0, &mut results);
     let verdict = results.settle(|results| Assessment::of(&question, &careless, results));
     assert!(verdict.decisive.contains("never asked"), "{}", verdict.decisive);
     assert_eq!([verdict.defending.grade, verdict.reacting.grade], [Some(Grade::Wrong); 2]);
@@ -230,13 +231,13 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
         let Reading::Number(number) = Field::of(storage.unit, &storage.label).read(typed) else {
             panic!("{typed}")
         };
-        let mut attempt = InterviewState { phase: Phase::Estimate, ..InterviewState::default() };
+        let mut attempt = Attempt { phase: Phase::Estimate, ..Attempt::default() };
         attempt.estimate("storage", Some(number));
         attempt.go_on();
         attempt.estimate("storage", Some(1.8e6));
         assert_eq!(estimated(&Brief::new(&question, None), &attempt, storage).grade, grade, "{typed}");
     }
-    let mut attempt = InterviewState { phase: Phase::Defend, ..InterviewState::default() };
+    let mut attempt = Attempt { phase: Phase::Defend, ..Attempt::default() };
     [0, 1].into_iter().for_each(|option| attempt.predict("one", vec![option]));
     assert_eq!(attempt.predictions["one"], [0], "a prediction was corrected");
 }
@@ -245,20 +246,20 @@ fn an_estimate_is_judged_in_any_unit_and_stands_once_it_is_handed_in() {
 fn a_mock_interview_ends_at_45_minutes_and_its_export_has_the_candidates_words() {
     let question = question("url-shortener");
     for is_mock in [false, true] {
-        let mut attempt = InterviewState::new(&question, is_mock, 0);
+        let mut attempt = Attempt::begin(&question, is_mock, 0);
         attempt.ask(&TopicMatcher::new(&question), "Which colour has the logo?");
-        assert_eq!((attempt.spent(), attempt.runs_over()), (60, false));
+        assert_eq!((attempt.spent(), attempt.runs_over(&question)), (60, false));
         attempt.phase = Phase::Explain;
         attempt.explain(&question.decisions[0].name, "Weil Größe zählt");
         attempt.spend(SECONDS - 61);
-        assert!(attempt.runs_over() && attempt.phase == Phase::Explain);
+        assert!(attempt.runs_over(&question) && attempt.phase == Phase::Explain);
         attempt.spend(1);
         assert_eq!(attempt.phase == Phase::Verdict, is_mock);
         let verdict = Results::default().settle(|results| Assessment::of(&question, &attempt, results));
         assert_eq!(verdict.reacting.grade, None);
-        assert!(markdown(&question, &attempt, &verdict, "").contains("> Weil Größe zählt"));
+        assert!(markdown(&question, &attempt, &verdict, None, "").contains("> Weil Größe zählt"));
         let address = attempt.address().expect("it fits");
-        assert_eq!(InterviewState::decode(address.rsplit('/').next().expect("a link")), Ok(attempt));
+        assert_eq!(Attempt::decode(address.rsplit('/').next().expect("a link")), Ok(attempt));
     }
 }
 
@@ -295,7 +296,7 @@ fn a_rate_is_read_as_candidates_write_it() {
 #[test]
 fn a_sensible_question_costs_no_minute() {
     let question = question("rate-limiter");
-    let (hearing, mut attempt) = (TopicMatcher::new(&question), InterviewState::new(&question, true, 0));
+    let (hearing, mut attempt) = (TopicMatcher::new(&question), Attempt::begin(&question, true, 0));
     for typed in ["Can I use a token bucket in Redis?", "Webhooks or polling?"] {
         attempt.ask(&hearing, typed);
     }
@@ -309,11 +310,10 @@ fn a_sensible_question_costs_no_minute() {
 fn in_a_former_edition_few_ticked_points_lower_the_rating() {
     let (question, mut results) =
         (super::verdicts::with_only("former/url-shortener-3", &["kept"]), Results::default());
-    let mut attempt = Candidate::Strong.sit(&question, 0, &mut results);
+    let mut attempt = Candidate::Strong.attempt(&question, 0, &mut results);
     attempt.ticks.clear();
-    let mut defending = |attempt: &InterviewState| {
-        results.settle(|results| Assessment::of(&question, attempt, results)).defending
-    };
+    let mut defending =
+        |attempt: &Attempt| results.settle(|results| Assessment::of(&question, attempt, results)).defending;
     assert_eq!(defending(&attempt).grade, Some(Grade::Right));
     attempt.tick(&question.decisions[0].name, 0);
     assert_eq!(defending(&attempt).grade, Some(Grade::Defensible));
@@ -323,7 +323,7 @@ fn in_a_former_edition_few_ticked_points_lower_the_rating() {
 #[ignore = "cargo xtask test --long content"]
 fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
     let (question, mut results) = (question("former/payment-3"), Results::default());
-    let mut attempt = Candidate::Strong.sit(&question, 0, &mut results);
+    let mut attempt = Candidate::Strong.attempt(&question, 0, &mut results);
     let goes_on_alone = json!({"parts": {"db": {"database": {"failover": null}}}});
     attempt.drawn = Some(merged(&question.candidates.strong, &goes_on_alone));
     let mut verdict = |interval_ms: u32| {
@@ -352,7 +352,7 @@ fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
 #[test]
 fn every_interviewer_knows_the_daily_users_and_the_one_of_payments_an_outage_of_the_provider() {
     let answer = |question: &Question, typed: &str| {
-        let (hearing, mut attempt) = (TopicMatcher::new(question), InterviewState::new(question, true, 0));
+        let (hearing, mut attempt) = (TopicMatcher::new(question), Attempt::begin(question, true, 0));
         attempt.ask(&hearing, typed);
         attempt.exchanges[0].answer(&hearing, &Brief::new(question, None)).to_lowercase()
     };

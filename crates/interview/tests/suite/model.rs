@@ -2,13 +2,14 @@
 
 use faultline_board::{Drawing, Kind};
 use faultline_challenge::rules::merged;
+use faultline_interview::attempt::Attempt;
 use faultline_interview::brief::{Brief, with_option};
 use faultline_interview::candidates::Candidate;
 use faultline_interview::check::disproved;
 use faultline_interview::exam::{Exam, admitted};
 use faultline_interview::grade::{Grade, Point};
+use faultline_interview::phase::Phase;
 use faultline_interview::question::{Question, former_file};
-use faultline_interview::state::{InterviewState, Phase};
 use faultline_interview::verdict::Assessment;
 use faultline_interview::work::Results;
 use serde_json::{Value, json};
@@ -93,8 +94,8 @@ fn a_choice_is_judged_by_what_it_costs_the_candidates_own_design() {
     let is_one_value = |world: &Value| world["workload"]["shard_key"]["values"] == 1;
     let by_date =
         choice.options.iter().find(|option| option.world.as_ref().is_some_and(is_one_value)).unwrap();
-    let mut attempt = Candidate::Strong.sit(&question, 0, &mut results);
-    let mut judged = |attempt: &InterviewState| {
+    let mut attempt = Candidate::Strong.attempt(&question, 0, &mut results);
+    let mut judged = |attempt: &Attempt| {
         let verdict = results.settle(|results| Assessment::of(&question, attempt, results));
         verdict.designing.points.into_iter().find(|point| point.title == choice.ask).unwrap()
     };
@@ -111,7 +112,7 @@ fn a_choice_is_judged_by_what_it_costs_the_candidates_own_design() {
 #[test]
 fn the_model_shares_the_time_of_the_board_and_its_choices_outlast_every_drawing() {
     let question = question("url-shortener");
-    let (choice, mut attempt) = (&question.choices[0], InterviewState::new(&question, false, 0));
+    let (choice, mut attempt) = (&question.choices[0], Attempt::begin(&question, false, 0));
     while attempt.phase < Phase::Model {
         attempt.go_on();
     }
@@ -132,7 +133,7 @@ fn stored_interviews_name_their_edition() {
         include_str!("../../../../tests/released/3/interview-with-draft.json"),
         include_str!("../../../../tests/released/3/interview-with-choices.json"),
     ];
-    let [first, second] = stored.map(|json| InterviewState::from_json(json).unwrap());
+    let [first, second] = stored.map(|json| Attempt::from_json(json).unwrap());
     assert_eq!((first.edition(), first.phases().len()), (1, 6));
     assert_eq!((second.edition(), second.phases().len(), second.phase), (2, 7, Phase::Model));
     let (latest, former) = (question("url-shortener"), "former/url-shortener-2");

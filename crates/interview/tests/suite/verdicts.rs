@@ -4,14 +4,15 @@ use super::interview::question;
 use super::model::all;
 use faultline_challenge::rules::merged;
 use faultline_interview::alternatives::{alternatives, conclusion};
+use faultline_interview::attempt::Attempt;
 use faultline_interview::brief::Brief;
 use faultline_interview::calibration::Calibration;
 use faultline_interview::exam::{Exam, Progress, admitted};
 use faultline_interview::facts::facts;
 use faultline_interview::follow_up::follow_ups;
 use faultline_interview::grade::Grade;
+use faultline_interview::phase::Phase;
 use faultline_interview::question::Question;
-use faultline_interview::state::{InterviewState, Phase};
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::variants::{classic_mistakes, harmless_changes};
 use faultline_interview::verdict::Assessment;
@@ -22,11 +23,11 @@ use faultline_learn::walkthroughs::WALKTHROUGHS;
 use faultline_scenario::design::Design;
 use serde_json::{Value, json};
 
-/// A question with only some of its judged requirements.
+/// A question with only some of its judged requirements, and without deep dives.
 pub fn with_only(name: &str, requirements: &[&str]) -> Question {
     let mut question = question(name);
     question.requirements.retain(|one| !one.is_judged() || requirements.contains(&one.name.as_str()));
-    question
+    Question { deep_dives: Vec::new(), data_model: None, ..question }
 }
 
 fn exam(question: &Question, change: Value, results: &mut Results) -> Exam {
@@ -75,7 +76,7 @@ fn the_interviewer_says_which_share_of_the_system_is_drawn() {
         ("former/chat-2", "You draw 1/10"),
     ] {
         let question = question(name);
-        let (hearing, mut attempt) = (TopicMatcher::new(&question), InterviewState::new(&question, false, 0));
+        let (hearing, mut attempt) = (TopicMatcher::new(&question), Attempt::begin(&question, false, 0));
         ["What is a cell?", "do I draw the whole system?"]
             .into_iter()
             .for_each(|typed| attempt.ask(&hearing, typed));
@@ -101,7 +102,7 @@ fn the_board_and_the_verdict_have_one_bill_which_tells_nothing_that_was_not_aske
         faultline_quantity::Unit::Usd.written(usd)
     );
     let unasked =
-        InterviewState::new(&question, false, 0).told(&question).board(&question.candidates.strong).unwrap();
+        Attempt::begin(&question, false, 0).told(&question).board(&question.candidates.strong).unwrap();
     assert!(!run.scale.unwrap().stored.is_empty() && unasked.scale.unwrap().stored.is_empty());
 }
 
@@ -170,10 +171,10 @@ fn a_few_minutes_say_nothing_about_the_use_of_time_in_either_mode() {
     for (is_mock, seconds, grade) in
         [(true, 107, None), (false, 240, None), (true, 2_000, Some(Grade::Right))]
     {
-        let attempt = InterviewState {
+        let attempt = Attempt {
             seconds: [seconds / 6; 6],
             phase: Phase::Verdict,
-            ..InterviewState::new(&question, is_mock, 0)
+            ..Attempt::begin(&question, is_mock, 0)
         };
         assert_eq!(
             Results::default().settle(|results| Assessment::of(&question, &attempt, results)).time.grade,

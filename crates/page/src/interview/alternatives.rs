@@ -14,7 +14,7 @@ use faultline_interview::brief::Brief;
 use faultline_interview::comparison::{Comparison, SettingDifference};
 use faultline_interview::exam::{Exam, Examined};
 use faultline_interview::grade::Grade;
-use faultline_interview::state::Phase;
+use faultline_interview::phase::Phase;
 use faultline_scenario::Scenario;
 use faultline_session::link::ShareLink;
 use faultline_sweep::path::tree_of;

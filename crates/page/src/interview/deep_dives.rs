@@ -8,8 +8,8 @@ use faultline_interview::attempt::{Attempt, DiveAnswers, DiveMove};
 use faultline_interview::deep_dive::DiveProgress;
 use faultline_interview::exam::Exam;
 use faultline_interview::grade::{Grade, Point};
-use faultline_interview::question_file::{DeepDive, DiveOption};
-use faultline_interview::state::Phase;
+use faultline_interview::phase::Phase;
+use faultline_interview::question::{DeepDive, DiveOption};
 use faultline_texts::text;
 use yew::prelude::*;
 

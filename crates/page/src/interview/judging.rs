@@ -11,9 +11,9 @@ use faultline_interview::exam::{Exam, Progress, admitted};
 use faultline_interview::follow_up::{FollowUp, follow_ups_on};
 use faultline_interview::grade::{Grade, Point};
 use faultline_interview::names::Names;
-use faultline_interview::question_file::QuestionFile;
+use faultline_interview::phase::Phase;
+use faultline_interview::question::Question;
 use faultline_interview::review::Review;
-use faultline_interview::state::Phase;
 use faultline_interview::verdict::Assessment;
 use faultline_interview::work::{Results, Work};
 
@@ -69,7 +69,7 @@ pub struct Judging {
 impl Judging {
     /// Grades the interview from the available results. `is_checking` is whether the candidate asked for a
     /// check of the board.
-    pub fn of(question: &QuestionFile, attempt: &Attempt, is_checking: bool, results: &Results) -> Judging {
+    pub fn of(question: &Question, attempt: &Attempt, is_checking: bool, results: &Results) -> Judging {
         let mut judging = Judging::default();
         let (brief, first) = (Brief::new(question, None), attempt.first_drawing());
         let progress = |brief: &Brief, drawing| Progress::of(brief, drawing, results).unwrap_or_default();
@@ -114,7 +114,7 @@ impl Judging {
     }
 
     /// Plans the data model, and rates it once it has been submitted.
-    fn review_model(&mut self, file: &QuestionFile, attempt: &Attempt, results: &Results) {
+    fn review_model(&mut self, file: &Question, attempt: &Attempt, results: &Results) {
         let Some((task, answer)) = file.data_model.as_ref().zip(attempt.data_model()) else { return };
         let mut model = ModelView::new(task, ModelReview::of(task, answer, &attempt.first_drawing()));
         if attempt.is_handed_in || attempt.phase == Phase::Verdict {
@@ -127,7 +127,7 @@ impl Judging {
     }
 
     /// Follows the defence after its predictions: the question for durations, and then the deep dives.
-    fn defend(&mut self, file: &QuestionFile, attempt: &Attempt, results: &Results) {
+    fn defend(&mut self, file: &Question, attempt: &Attempt, results: &Results) {
         let GradingState::FollowUps(all) = &self.judged else { return };
         if all.iter().any(|one| !attempt.predictions.contains_key(&one.key)) {
             return;
@@ -169,7 +169,7 @@ impl Judging {
     /// Reviews a submitted design. Returns whether the interview has to wait, for runs or for durations.
     fn ask_numbers(
         &mut self,
-        file: &QuestionFile,
+        file: &Question,
         attempt: &Attempt,
         is_after_twist: bool,
         results: &Results,
@@ -186,7 +186,7 @@ impl Judging {
         self.awaits_numbers || self.numbers.is_some() && !named.is_closed
     }
 
-    fn conclude(&mut self, file: &QuestionFile, attempt: &Attempt, results: &Results) {
+    fn conclude(&mut self, file: &Question, attempt: &Attempt, results: &Results) {
         let progress = |is_after_twist: bool| {
             let (brief, drawing) = attempt.submitted(file, is_after_twist);
             Progress::of(&brief, &drawing, results).unwrap_or_default()
@@ -211,7 +211,7 @@ impl Judging {
             }
             let comparison =
                 Comparison::of(&brief, &attempt.with_named(), &attempt.review(file, false, results)?);
-            Ok(GradingState::Verdict(Box::new(Assessment::of_attempt(file, attempt, results)?), comparison))
+            Ok(GradingState::Verdict(Box::new(Assessment::of(file, attempt, results)?), comparison))
         });
         if let GradingState::Waiting { findings, .. } = &mut self.judged {
             findings.retain(|point| shows_misses || point.grade == Grade::Right);

@@ -8,10 +8,10 @@ use crate::later::later;
 use crate::playground::marked;
 use crate::shared::Shared;
 use crate::{site, walkthrough};
-use faultline_interview::attempt::Attempt;
+use faultline_interview::attempt::{Attempt, SHARED};
+use faultline_interview::phase::Phase;
+use faultline_interview::question::Question;
 use faultline_interview::question::{Level, former_file, is_guided};
-use faultline_interview::question_file::QuestionFile;
-use faultline_interview::state::{Phase, SHARED};
 use faultline_scenario::parse::read_file;
 use faultline_texts::{text, with_readable_error};
 use serde::Deserialize;
@@ -34,9 +34,9 @@ pub enum Loaded {
     /// The list of questions, with an error if the requested question could not be opened.
     List(Vec<Entry>, Option<String>),
     Question {
-        latest: Shared<QuestionFile>,
+        latest: Shared<Question>,
         /// The earlier edition of the question, if the interview was started on one.
-        former: Option<Shared<QuestionFile>>,
+        former: Option<Shared<Question>>,
         shared: Option<Shared<Attempt>>,
         has_walkthrough: bool,
     },
@@ -125,9 +125,9 @@ async fn question(path: &str) -> Result<Loaded, String> {
         return Ok(Loaded::Guided(site::read(&format!("{FOLDER}/guided/{name}.json")).await?.into()));
     }
     let parsed = |file: &str, text: &str| -> Result<_, String> {
-        let mut read = with_readable_error(|| QuestionFile::parse(text))
+        let mut read = with_readable_error(|| Question::parse(text))
             .map_err(|error| text!("interview.unreadable", name = file, error))?;
-        read.question.name = name.to_string();
+        read.name = name.to_string();
         Ok(Shared::new(read))
     };
     let latest = parsed(&file, &text)?;

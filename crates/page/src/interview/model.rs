@@ -2,8 +2,8 @@
 
 use super::room::{Act, Room};
 use faultline_interview::attempt::Attempt;
+use faultline_interview::phase::Phase;
 use faultline_interview::question::{Choice, ChoiceOption};
-use faultline_interview::state::Phase;
 use faultline_texts::text;
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ use super::verdict::points;
 use crate::number_field::NumberField;
 use faultline_interview::attempt::Attempt;
 use faultline_interview::durations::Number;
-use faultline_interview::state::Phase;
+use faultline_interview::phase::Phase;
 use faultline_quantity::Unit;
 use faultline_quantity::typed::Field;
 use faultline_texts::text;

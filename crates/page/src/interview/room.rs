@@ -14,8 +14,8 @@ use crate::shared::Shared;
 use faultline_interview::attempt::{Attempt, DiveMove, ModelEdit};
 use faultline_interview::durations::{Durations, with_durations};
 use faultline_interview::exam::admitted;
-use faultline_interview::question_file::QuestionFile;
-use faultline_interview::state::Phase;
+use faultline_interview::phase::Phase;
+use faultline_interview::question::Question;
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::work::{Results, Work};
 use faultline_quantity::typed::Typed;
@@ -43,8 +43,8 @@ thread_local! {
 pub struct Props {
     /// The question's latest edition, used for new interviews. `former` is the edition of an older interview
     /// in progress.
-    pub latest: Shared<QuestionFile>,
-    pub former: Option<Shared<QuestionFile>>,
+    pub latest: Shared<Question>,
+    pub former: Option<Shared<Question>>,
     /// A finished interview opened from a link. It is shown but not saved.
     pub shared: Option<Shared<Attempt>>,
     pub has_walkthrough: bool,
@@ -53,10 +53,9 @@ pub struct Props {
 }
 
 impl Props {
-    fn question_of(&self, attempt: Option<&Attempt>) -> &Shared<QuestionFile> {
-        let is_begun_on = |former: &&Shared<QuestionFile>| {
-            attempt.is_some_and(|attempt| attempt.edition() == former.edition)
-        };
+    fn question_of(&self, attempt: Option<&Attempt>) -> &Shared<Question> {
+        let is_begun_on =
+            |former: &&Shared<Question>| attempt.is_some_and(|attempt| attempt.edition() == former.edition);
         self.former.as_ref().filter(is_begun_on).unwrap_or(&self.latest)
     }
 }
@@ -104,7 +103,7 @@ pub enum Act {
 
 pub struct Room {
     pub act: Callback<Act>,
-    pub question: Shared<QuestionFile>,
+    pub question: Shared<Question>,
     pub hearing: TopicMatcher,
     /// A sentence that states the storage prices.
     pub prices: Option<String>,
@@ -486,7 +485,7 @@ impl Room {
 /// workload.
 fn change_traffic(
     attempt: &mut Attempt,
-    question: &QuestionFile,
+    question: &Question,
     props: &Props,
     change: impl FnOnce(&mut Attempt),
 ) {

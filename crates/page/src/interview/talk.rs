@@ -1,10 +1,9 @@
 //! The conversation with the interviewer, and the notes taken from it.
 
 use super::room::{Act, Room};
-use faultline_interview::attempt::Attempt;
+use faultline_interview::attempt::{Attempt, Exchange, REASON_CHARS_MAX};
 use faultline_interview::brief::Brief;
 use faultline_interview::question::Requirement;
-use faultline_interview::state::{Exchange, REASON_CHARS_MAX};
 use faultline_interview::topic_matcher::TYPED_CHARS_MAX;
 use faultline_texts::text;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};

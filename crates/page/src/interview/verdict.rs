@@ -10,7 +10,7 @@ use faultline_interview::attempt::Attempt;
 use faultline_interview::brief::Brief;
 use faultline_interview::comparison::Comparison;
 use faultline_interview::defence::own_assessment;
-use faultline_interview::export::with_data_model;
+use faultline_interview::export::markdown;
 use faultline_interview::grade::{Grade, Point};
 use faultline_interview::question::Decision;
 use faultline_interview::verdict::{Assessment, Skill};
@@ -112,7 +112,7 @@ impl Room {
             // The browser shows its own error if the download fails.
             let _ = download(
                 &format!("{}.md", question.name),
-                &with_data_model(&question, &attempt, &verdict, model.as_ref(), &site),
+                &markdown(&question, &attempt, &verdict, model.as_ref(), &site),
             );
         };
         html! {

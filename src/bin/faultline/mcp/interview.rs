@@ -7,8 +7,7 @@ use crate::command_line::questions::{self, QUESTIONS};
 use faultline_interview::brief::Brief;
 use faultline_interview::comparison::Comparison;
 use faultline_interview::durations::Durations;
-use faultline_interview::question::{Choice, Decision, Estimate, Topic};
-use faultline_interview::question_file::{Case, DeepDive, QuestionFile};
+use faultline_interview::question::{Case, Choice, Decision, DeepDive, Estimate, Question, Topic};
 use faultline_interview::review::Review;
 use faultline_interview::work::Results;
 use faultline_scenario::error::UnknownName;
@@ -40,7 +39,7 @@ pub fn prompt(request: &GetPromptRequestParams) -> Result<GetPromptResult, Refus
 }
 
 /// Returns what an interviewer has to know, with all numbers filled in.
-fn rubric(file: &QuestionFile) -> Value {
+fn rubric(file: &Question) -> Value {
     let brief = Brief::new(file, None);
     let topic = |one: &Topic| json!({"ask": one.ask, "answer": brief.say(&one.answer)});
     let estimate = |one: &Estimate| {

@@ -1,28 +1,10 @@
-//! All of a question's file: the [`Question`], and the hints, deep dives and data model of format version 3.
+//! The hints and deep dives of a question, which format version 3 has.
 
-use super::brief::{Brief, has_part};
-use super::data_model::ModelTask;
-use super::question::{Question, Requirement, Twist};
-use faultline_scenario::ScenarioError;
-use faultline_scenario::document::read;
-use faultline_scenario::parse::{read_file, reworded};
+use super::{Question, Requirement, Twist};
+use crate::brief::Brief;
 use serde::Deserialize;
-use serde::de::DeserializeOwned;
 use serde_json::Value;
 use std::collections::BTreeMap;
-
-/// The name of a question's file in errors.
-pub(crate) const FILE_KIND: &str = "interview question";
-/// The fields of a file that are no part of [`Question`].
-pub(crate) const ADDED_FIELDS: [&str; 3] = ["hints", "deep_dives", "data_model"];
-
-#[derive(Clone, Debug, PartialEq)]
-pub struct QuestionFile {
-    pub question: Question,
-    pub hints: Vec<Hint>,
-    pub deep_dives: Vec<DeepDive>,
-    pub data_model: Option<ModelTask>,
-}
 
 /// A sentence on how to draw something, which would give a part of the answer away.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
@@ -99,61 +81,6 @@ pub struct Case {
     /// A merge patch with which the model answer does not cope, if it does as it is.
     #[serde(default)]
     pub fails: Option<Value>,
-}
-
-#[derive(Default, Deserialize)]
-#[serde(default)]
-pub(crate) struct Additions {
-    pub hints: Vec<Hint>,
-    pub deep_dives: Vec<DeepDive>,
-    pub data_model: Option<ModelTask>,
-}
-
-impl Additions {
-    pub fn read(text: &str) -> Result<Additions, ScenarioError> {
-        read_fields(text, |field| ADDED_FIELDS.contains(&field))
-    }
-}
-
-/// Deserializes some of a file's top-level fields. Errors have their lines in the whole file.
-pub(crate) fn read_fields<T: DeserializeOwned>(
-    text: &str,
-    is_wanted: fn(&str) -> bool,
-) -> Result<T, ScenarioError> {
-    let mut tree: Value = read_file(text, |_| Vec::new()).map_err(|error| error.in_file(FILE_KIND))?;
-    if let Value::Object(fields) = &mut tree {
-        fields.retain(|field, _| is_wanted(field));
-    }
-    read(&tree).map_err(|error| reworded(&error, Some(text), &tree).in_file(FILE_KIND))
-}
-
-impl QuestionFile {
-    /// Parses a question's file, and performs all checks that need no run. Returns the first error.
-    pub fn parse(text: &str) -> Result<QuestionFile, ScenarioError> {
-        let (question, Additions { hints, deep_dives, data_model }) =
-            (Question::parse(text)?, Additions::read(text)?);
-        Ok(QuestionFile { question, hints, deep_dives, data_model })
-    }
-
-    /// Returns the hints that may stand beside a drawing.
-    pub fn hints_for(&self, drawing: &Value, is_mock: bool) -> Vec<&str> {
-        let is_due = |hint: &&Hint| !is_mock || hint.with.iter().any(|kind| has_part(drawing, kind));
-        self.hints.iter().filter(is_due).map(|hint| hint.says.as_str()).collect()
-    }
-}
-
-impl From<Question> for QuestionFile {
-    fn from(question: Question) -> QuestionFile {
-        QuestionFile { question, hints: Vec::new(), deep_dives: Vec::new(), data_model: None }
-    }
-}
-
-impl std::ops::Deref for QuestionFile {
-    type Target = Question;
-
-    fn deref(&self) -> &Question {
-        &self.question
-    }
 }
 
 impl Case {
