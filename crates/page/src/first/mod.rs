@@ -8,7 +8,7 @@ use crate::view::View;
 use crate::{gallery, route, site, theme};
 use faultline_learn::first_minute::{FirstMinute, told};
 use faultline_session::command::Command;
-use faultline_session::frame::Layout;
+use faultline_session::frame::{Frame, Layout};
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use gloo::events::EventListener;
@@ -124,7 +124,8 @@ impl First {
         match incoming {
             FromWorker::Opened(layout) => self.player.opened(self.named(*layout)),
             FromWorker::Frame(frame) => {
-                self.player.show(*frame);
+                // The first minute follows no key, and has its own words.
+                self.player.show(Frame { keys: Vec::new(), explanations: Vec::new(), ..*frame });
                 self.advance();
             }
             FromWorker::Standing(status) => self.report = Some(status.report),

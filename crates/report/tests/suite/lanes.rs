@@ -186,6 +186,7 @@ fn doing() -> impl Strategy<Value = ToWorker> {
         3 => Just(ToWorker::StepEvent),
         1 => (0..2_u8).prop_map(|cluster| ToWorker::Bill { cluster: Some(cluster) }),
         1 => (0..2_u8).prop_map(|cluster| ToWorker::Inspect { cluster, node: 3 }),
+        2 => Just(ToWorker::FollowKey("zebras".to_string())),
         1 => Just(ToWorker::Share),
         1 => Just(ToWorker::Restart { seed: Some(7) }),
     ]

@@ -126,6 +126,9 @@ impl Driver {
         // A leader simulates no design, and merges what its lanes explain.
         if self.explains && runs.iter().any(ClusterRun::is_here) {
             frame.explanations = self.explanations(&frame);
+        }
+        // A leader looks the key up too, because it names it to its lanes.
+        if self.explains {
             frame.keys = self.followed_keys();
         }
         Some(frame)
