@@ -6,11 +6,8 @@ use faultline_check::linearizability::search::Limits;
 use faultline_report::history_check::HistoryCheck;
 use libfuzzer_sys::fuzz_target;
 
-const OBJECTS: [Object; 5] =
-    [Object::Register, Object::CasRegister, Object::Counter, Object::Set, Object::Text];
-
 fuzz_target!(|text: &str| {
-    for object in OBJECTS {
+    for object in Object::ALL {
         let _ =
             HistoryCheck::of(text, Some(Format::JepsenLog), object, Limits { steps: 1_000, bytes: 1 << 20 });
     }

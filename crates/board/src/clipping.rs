@@ -18,11 +18,7 @@ pub struct Clipping {
     wires: Vec<Value>,
 }
 
-impl Clipping {
-    pub fn is_empty(&self) -> bool {
-        self.parts.is_empty()
-    }
-}
+impl Clipping {}
 
 impl Drawing {
     pub fn copy(&self, keys: &[String]) -> Clipping {

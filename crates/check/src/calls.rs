@@ -39,12 +39,14 @@ impl fmt::Display for Value {
 }
 
 /// The type of operation that a client invoked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum_macros::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Function {
     /// A read. The call's value is the result.
     Read,
     Write,
     /// A compare-and-set. The call's value is the pair `[expected, new]`.
+    #[strum(serialize = "cas")]
     CompareAndSet,
     /// Appends the call's value to the stored string.
     Append,
@@ -60,16 +62,7 @@ pub enum Function {
 impl Function {
     /// Returns the function's name as history files spell it.
     pub fn name(self) -> &'static str {
-        match self {
-            Function::Read => "read",
-            Function::Write => "write",
-            Function::CompareAndSet => "cas",
-            Function::Append => "append",
-            Function::Add => "add",
-            Function::Remove => "remove",
-            Function::Increment => "increment",
-            Function::Decrement => "decrement",
-        }
+        self.into()
     }
 }
 

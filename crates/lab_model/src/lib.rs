@@ -55,7 +55,8 @@ pub struct Lab {
 }
 
 /// A performance metric of a run under steady load.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, strum_macros::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Figure {
     MessagesPerOperation,
     /// The 90th percentile of reply latency, in ms.
@@ -76,12 +77,7 @@ impl Figure {
     }
 
     pub fn name(self) -> &'static str {
-        match self {
-            Figure::MessagesPerOperation => "messages_per_operation",
-            Figure::P90ReplyMs => "p90_reply_ms",
-            Figure::MedianMs => "median_ms",
-            Figure::MaxMs => "max_ms",
-        }
+        self.into()
     }
 
     /// Formats measured metrics as a sentence with a leading space. Returns an empty string if there are none.

@@ -72,22 +72,9 @@ pub struct OperationSummary {
     pub operation: String,
 }
 
-/// Returns a data type's name for the `--model` option.
-pub fn model_name(object: Object) -> &'static str {
-    match object {
-        Object::Register => "register",
-        Object::CasRegister => "cas-register",
-        Object::Counter => "counter",
-        Object::Set => "set",
-        Object::Text => "kv",
-    }
-}
-
 /// Parses the value of the `--model` option.
 pub fn model_of(name: &str) -> Option<Object> {
-    const ALL: [Object; 5] =
-        [Object::Register, Object::CasRegister, Object::Counter, Object::Set, Object::Text];
-    ALL.into_iter().find(|object| model_name(*object) == name)
+    Object::ALL.into_iter().find(|object| <&str>::from(object) == name)
 }
 
 /// Guesses a history's data type from its operations: for example, appends imply a string.
@@ -132,7 +119,7 @@ impl HistoryCheck {
         let checked = linearizability::check(&calls, object, limits).map_err(|misfit| match misfit.line {
             0 => CheckError::Initial(format!(
                 "the model {} cannot hold {}",
-                model_name(object),
+                <&str>::from(object),
                 assumed.initial
             )),
             _ => misfit.into(),
@@ -145,7 +132,7 @@ impl HistoryCheck {
         let stuck = violated.and_then(|key| key.stuck).map(|index| &calls[index as usize]);
         let bytes = checked.iter().map(|key| key.bytes).max().unwrap_or(0);
         let check = HistoryCheck {
-            model: model_name(object),
+            model: object.into(),
             format,
             verdict,
             nothing_observed,

@@ -177,5 +177,5 @@ pub fn check(
     let steps = history_check::text(&told).lines().map(|line| (String::new(), line.to_string())).collect();
     let diagram = of_history::diagram(&calls, &checked);
     let picture = Picture { steps, ..drawn(&diagram, sentence) };
-    Ok(Answer::Checked { model: history_check::model_name(object).to_string(), picture })
+    Ok(Answer::Checked { model: <&str>::from(object).to_string(), picture })
 }

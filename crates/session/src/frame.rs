@@ -174,8 +174,6 @@ pub struct NodeFrame {
     /// Whether the node is the root cause of the current failures.
     pub is_cause: bool,
     pub up: bool,
-    /// Whether the node was powered off to fence it, as opposed to having crashed.
-    pub switched_off: bool,
     /// Whether an autoscaler keeps the node out of service.
     #[serde(default)]
     pub stands_by: bool,

@@ -290,7 +290,6 @@ fn node_frame(run: &ClusterRun, node: NodeId, conditions: &Conditions) -> NodeFr
         is_cause: conditions.is_cause(node),
         bottleneck: conditions.bottleneck(node).map(String::from),
         up: !body.is_down(),
-        switched_off: body.is_switched_off(),
         stands_by: conditions.is_stopped(node),
         paused: body.is_paused(),
         slow: body.slow_factor() > 1.0 || body.disk_slow_factor() > 1.0,

@@ -59,8 +59,9 @@ impl OperationId {
 }
 
 /// The type of an operation: a read, a write, a query or a transaction command.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize, strum_macros::IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
 pub enum OperationKind {
     /// Reads one row.
     Read,
@@ -87,10 +88,12 @@ pub enum OperationKind {
     /// Reads a range of co-located rows with their contents; issued by services.
     Select,
     /// Returns the row groups with the highest counts; issued by services to a SQL cluster.
+    #[strum(serialize = "select top")]
     SelectTop,
     /// Reads the rows of a key range with their values, across all shards; issued by scripts.
     Range,
     /// Reads one row and locks it until the transaction ends.
+    #[strum(serialize = "read for update")]
     ReadForUpdate,
     Begin,
     Commit,
@@ -102,7 +105,9 @@ pub enum OperationKind {
     /// A commit that the shard records as the two-phase commit decision, so that others can query its
     /// [`Status`](OperationKind::Status).
     Decide,
+    #[strum(serialize = "commit prepared")]
     CommitPrepared,
+    #[strum(serialize = "abort prepared")]
     AbortPrepared,
     /// Queries a two-phase commit decision. Succeeds if the transaction was committed, and otherwise ensures
     /// that it never will be.
@@ -141,31 +146,7 @@ impl OperationKind {
 
     /// Returns the operation kind's name as used in reports and histories.
     pub fn name(self) -> &'static str {
-        match self {
-            OperationKind::Read => "read",
-            OperationKind::Write => "write",
-            OperationKind::Scan => "scan",
-            OperationKind::Top => "top",
-            OperationKind::Join => "join",
-            OperationKind::Delete => "delete",
-            OperationKind::Increment => "increment",
-            OperationKind::Decrement => "decrement",
-            OperationKind::Add => "add",
-            OperationKind::Raise => "raise",
-            OperationKind::Replace => "replace",
-            OperationKind::Select => "select",
-            OperationKind::SelectTop => "select top",
-            OperationKind::Range => "range",
-            OperationKind::ReadForUpdate => "read for update",
-            OperationKind::Begin => "begin",
-            OperationKind::Commit => "commit",
-            OperationKind::Abort => "abort",
-            OperationKind::Prepare => "prepare",
-            OperationKind::Decide => "decide",
-            OperationKind::CommitPrepared => "commit prepared",
-            OperationKind::AbortPrepared => "abort prepared",
-            OperationKind::Status => "status",
-        }
+        self.into()
     }
 }
 

@@ -15,7 +15,8 @@ use faultline_engine::random::mix;
 use std::rc::Rc;
 
 /// The action that one step of a request performs on a row.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, strum_macros::IntoStaticStr)]
+#[strum(serialize_all = "snake_case")]
 pub enum Act {
     Read,
     Write,
@@ -32,13 +33,7 @@ impl Act {
 
     /// Returns the action's name in scenario files.
     pub fn name(self) -> &'static str {
-        match self {
-            Act::Read => "read",
-            Act::Write => "write",
-            Act::WriteIfUnchanged => "write_if_unchanged",
-            Act::Append => "append",
-            Act::Publish => "publish",
-        }
+        self.into()
     }
 }
 

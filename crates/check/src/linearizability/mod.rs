@@ -55,14 +55,20 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use timeline::{Group, Interval, Timeline};
 
-/// The data type against which a history is checked.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// The data type against which a history is checked. It converts into its name for the `--model` option.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, strum_macros::IntoStaticStr)]
+#[strum(serialize_all = "kebab-case")]
 pub enum Object {
     Register,
     CasRegister,
     Counter,
     Set,
+    #[strum(serialize = "kv")]
     Text,
+}
+
+impl Object {
+    pub const ALL: [Object; 5] = [Self::Register, Self::CasRegister, Self::Counter, Self::Set, Self::Text];
 }
 
 /// The outcome of a consistency check: ok, violated or unknown.

@@ -341,8 +341,7 @@ impl Consumer {
         self.give_thread(ctx);
     }
 
-    /// Handles a queue or binlog message like [`on_feed`](Self::on_feed), and also tracks the connection to
-    /// its sender.
+    /// Handles a queue or binlog message from the worker's source.
     pub fn on_feed_from<P: FrontHost>(&mut self, from: NodeId, message: FeedMessage, ctx: &mut Context<P>) {
         self.on_answer(from);
         match message {
@@ -352,12 +351,6 @@ impl Consumer {
             {
                 self.reject(from, number, ctx);
             }
-            message => self.on_feed(message, ctx),
-        }
-    }
-
-    pub fn on_feed<P: FrontHost>(&mut self, message: FeedMessage, ctx: &mut Context<P>) {
-        match message {
             FeedMessage::Received { ticket, message } => self.on_received(ticket, message, ctx),
             FeedMessage::Changes { ticket, rows, upto } => self.on_changes(ticket, &rows, upto, ctx),
             _ => {}

@@ -22,12 +22,6 @@ impl App {
                 self.trace = Some(trace.into());
                 true
             }
-            // The playback worker is never asked for measurements or for reports on other runs.
-            FromWorker::Ready
-            | FromWorker::Followed(_)
-            | FromWorker::Measured(_)
-            | FromWorker::Reported(_)
-            | FromWorker::Standing(_) => false,
             FromWorker::Opened(layout) => self.opened(self.with_latest_edit(*layout)),
             FromWorker::Redrawn(layout) => {
                 let layout = self.with_latest_edit(*layout);
@@ -75,6 +69,8 @@ impl App {
             FromWorker::File { name, text } => self.save_file(&name, &text),
             FromWorker::Refused(why) => self.refused(why),
             FromWorker::RedesignRefused { field, problem } => self.change_refused(field, problem),
+            // The playback worker is never asked for measurements or for reports on other runs.
+            _ => false,
         }
     }
 

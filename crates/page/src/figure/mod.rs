@@ -434,17 +434,7 @@ impl WithTraffic {
                 self.player.send_to_worker(ToWorker::Share);
             }
             // A figure requests none of these.
-            FromWorker::Ready
-            | FromWorker::Followed(_)
-            | FromWorker::Trace(_)
-            | FromWorker::NamedRequests(_)
-            | FromWorker::Redrawn(_)
-            | FromWorker::Measured(_)
-            | FromWorker::Recorded { .. }
-            | FromWorker::Reported(_)
-            | FromWorker::Steps(_)
-            | FromWorker::Told(_)
-            | FromWorker::File { .. } => {}
+            _ => {}
         }
     }
 

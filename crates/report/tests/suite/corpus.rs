@@ -17,9 +17,7 @@ fn everything_in_the_corpus_can_be_read_or_is_refused() {
         for file in std::fs::read_dir(target.path()).expect("a folder for each target") {
             let text = std::fs::read_to_string(file.expect("it can be listed").path()).expect("text");
             let history = |format| {
-                for object in
-                    [Object::Register, Object::CasRegister, Object::Counter, Object::Set, Object::Text]
-                {
+                for object in Object::ALL {
                     let limits = Limits { steps: 1_000, bytes: 1 << 20 };
                     let _ = HistoryCheck::of(&text, Some(format), object, limits);
                 }

@@ -44,7 +44,7 @@ pub fn report_of(session: &Session) -> Value {
     json!(RunReport::of(session, None, None).clusters[0])
 }
 
-fn report(tree: &Value) -> Value {
+pub fn report(tree: &Value) -> Value {
     report_of(&run(scenario(tree)))
 }
 

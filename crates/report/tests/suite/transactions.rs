@@ -1,6 +1,6 @@
 //! Transactions under traffic: what each level allows, what survives faults, sagas, and idempotency keys.
 
-use super::raft::report_of;
+use super::raft::{report, report_of};
 use faultline_content::presets;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::parse;
@@ -38,10 +38,6 @@ fn bank(store: Value, steps: &str) -> Value {
 
 fn service(tree: &mut Value) -> &mut Value {
     &mut tree["clusters"][0]["design"]["parts"]["app"]["service"]
-}
-
-fn report(tree: &Value) -> Value {
-    report_of(&run(scenario(tree)))
 }
 
 fn count(report: &Value, path: &str) -> i64 {

@@ -56,12 +56,8 @@ impl SortedTable {
         SortedTable { number, level, entries, filter, rows_per_partition, bytes }
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.entries.len()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.entries.is_empty()
     }
 
     pub fn bytes(&self) -> u64 {

@@ -643,9 +643,9 @@ fn a_node_that_was_switched_off_is_not_one_that_crashed() {
     for second in 8..30 {
         session.run_until(ms(second * 1_000));
         let first = node(&session, 2, "mysql-1-1");
-        assert_eq!(first.up || first.state == "starting", !first.switched_off, "nothing crashes in this run");
-        assert_eq!(first.state == "switched off", first.switched_off);
-        seen.push(first.switched_off);
+        let is_switched_off = first.state == "switched off";
+        assert_eq!(first.up || first.state == "starting", !is_switched_off, "nothing crashes in this run");
+        seen.push(is_switched_off);
     }
     assert!(seen.contains(&true) && !seen[0] && !seen[seen.len() - 1], "{seen:?}");
 }
