@@ -205,7 +205,7 @@ test("several designs are kept, opened again and deleted", long, async () => {
   await press(page, "My designs");
   await press(page, "Delete My design");
   await press(page, "Delete My design permanently?");
-  await comesTo(() => page.locator(".shelf li").count(), 1);
+  await comesTo(() => page.locator(".shelved b").allTextContents(), ["Shop"]);
   opened.assertNoProblems();
 });
 

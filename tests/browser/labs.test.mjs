@@ -126,7 +126,9 @@ test("a site without the interpreter says so", async () => {
 test("the teacher's page runs a submitted program again", async () => {
   const opened = await open("/learn/for-teachers");
   const { page } = opened;
-  await page.locator("main input[multiple]").setInputFiles(["tickets.md", "submission-with-lab.json"].map(released));
+  await page.locator("main input[multiple]").setInputFiles(released("tickets.md"));
+  await page.getByText("tickets.md").first().waitFor();
+  await page.locator("main input[multiple]").setInputFiles(released("submission-with-lab.json"));
   await page.getByRole("row", { name: /Ada.*1 of 3/ }).first().waitFor({ timeout: 60_000 });
   await opened.close();
 });

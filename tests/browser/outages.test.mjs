@@ -32,8 +32,18 @@ test("a user sees an outage, prevents it, and only then sees the team's fix", ma
   const bootstrap = page.getByLabel("New nodes copy their rows first");
   assert.equal(await bootstrap.isChecked(), false);
   await bootstrap.check();
-  await page.keyboard.press("Escape");
+  // The task and the result stay beside the open part.
   await panel.getByText("Your design meets the goal.").waitFor();
+  await panel.getByText("Let both nodes join without a stale read").waitFor();
+  await opened.takeScreenshot("outage-with-part");
+  await page.keyboard.press("Escape");
+
+  const later = await page.context().newPage();
+  await later.goto(`${settings.url}#/outage/monzo-2019`);
+  await later.getByText("You have prevented this outage.").waitFor();
+  await later.getByRole("button", { name: "Open your design" }).click();
+  await later.getByText("Your design meets the goal.").waitFor();
+  await later.close();
 
   await panel.getByRole("button", { name: "Run the team's fix beside yours" }).click();
   await panel.getByText("Monzo corrected").waitFor();
@@ -55,6 +65,19 @@ test("a design does not meet the goal by lacking the nodes that fail", async () 
   const opened = await openPage(browser, { url: `${settings.url}#/outage/gitlab-2017`, screen, answers });
   await opened.page.getByRole("button", { name: "Try to prevent it" }).click();
   await opened.page.getByText("Your design is not judged: it lacks a node").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the goal judges the run that is shown, and names a change that the task forbids", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/outage/discord-2023`, screen });
+  const { page } = opened;
+  await page.getByRole("button", { name: "Try to prevent it" }).click();
+  await page.getByRole("button", { name: "Settings" }).first().click();
+  await page.getByRole("spinbutton", { name: "Load", exact: true }).fill("100");
+  await page.keyboard.press("Enter");
+  await page.getByText(/Your design does well in this run, but misses the goal: the outage had \S+ requests a second/).waitFor();
+  await opened.takeScreenshot("outage-with-settings");
   opened.assertNoProblems();
   await opened.close();
 });

@@ -108,3 +108,19 @@ test("a statement by hand goes to its shards and lists its rows", long, async ()
   opened.assertNoProblems();
   await opened.close();
 });
+
+test("a fault on a shard offers every shard of the design", async () => {
+  const scenario = await (await fetch(`${settings.url}static/scenarios/shop-indexes.json`)).json();
+  const databases = scenario.clusters.flatMap(({ design }) => Object.values(design.parts).flatMap((part) => part.database ?? []));
+  for (const database of databases) database.hash_shards = 8;
+  const answers = { "shop-indexes.json": (route) => route.fulfill({ json: scenario }) };
+  const opened = await openPage(browser, { url: `${settings.url}#/s/shop-indexes`, screen: LAPTOP, answers });
+  const { page } = opened;
+  await page.getByRole("button", { name: "Other faults", exact: true }).click();
+  await page.getByRole("button", { name: /^Change a schema/ }).click();
+  const shards = page.getByRole("dialog").getByRole("group", { name: "Which shard?" }).locator("label");
+  await shards.first().waitFor();
+  assert.deepEqual(await shards.allTextContents(), [..."12345678"]);
+  opened.assertNoProblems();
+  await opened.close();
+});

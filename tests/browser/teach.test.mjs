@@ -5,6 +5,7 @@ import { mkdir, mkdtemp, readFile, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { after, before, test } from "node:test";
+import { fileURLToPath } from "node:url";
 
 import { englishOnly, launchBrowser, long, mainPath, openPage, runCommandLine, settings } from "./harness.mjs";
 
@@ -124,6 +125,17 @@ test("a lesson from a chosen folder is checked with its own scenario, and its me
   await page.getByText("The lesson passes all checks.").waitFor();
   await page.getByRole("link", { name: "Open", exact: true }).first().click();
   await page.getByRole("heading", { name: "Weights", level: 1 }).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the formulas of a question are typeset for the teacher", async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/learn/for-teachers` });
+  const { page } = opened;
+  await page.locator("main input[multiple]").waitFor({ state: "attached" });
+  await drop(page, fileURLToPath(new URL("../released/6/hand-ins/choosing-a-shard-key-student-15.json", import.meta.url)));
+  await page.locator("summary", { hasText: "Staff(id, name, salary)" }).locator("math").first().waitFor();
+  assert.doesNotMatch(await page.locator("main").innerText(), /\\sigma/);
   opened.assertNoProblems();
   await opened.close();
 });

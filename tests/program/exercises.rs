@@ -69,7 +69,7 @@ fn a_missed_kind_comes_back_twice_and_an_early_or_easier_answer_does_not_count()
     let (mut log, hours) = (PracticeLog::default(), 3_600);
     let draw = |level| Draw { kind: &KINDS[0], level, seed: 1 };
     let mut due_after = |level, is_right, now_s| {
-        log.note(draw(level), is_right, now_s);
+        log.note("a browser", draw(level), is_right, now_s);
         log.repeats().first().map(|(_, repeat)| repeat.due_s)
     };
     assert_eq!(due_after(Level::Exam, true, 0), None);

@@ -38,7 +38,6 @@ pub mod plan;
 pub mod practice;
 pub mod prediction;
 pub mod program;
-pub mod progress_file;
 pub mod question;
 mod references;
 pub mod review;

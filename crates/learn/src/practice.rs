@@ -59,11 +59,21 @@ pub struct PracticeLog(BTreeMap<String, Record>);
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Record {
+    /// The numbers of exercises that were tried and right. In storage, those in `tallies` are not included.
     pub tried: u32,
     pub right: u32,
+    /// The same numbers for each browser, by its random name, so that merging two browsers counts each exercise once.
+    tallies: BTreeMap<String, Tally>,
     /// The level of the latest exercise.
     pub level: Option<Level>,
     pub repeat: Option<Repeat>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+struct Tally {
+    tried: u32,
+    right: u32,
 }
 
 /// A scheduled repetition of an exercise kind that the student got wrong.
@@ -79,15 +89,21 @@ pub struct Repeat {
 
 impl PracticeLog {
     pub fn record(&self, kind: &Kind) -> Record {
-        self.0.get(kind.family()).cloned().unwrap_or_default()
+        let mut record = self.0.get(kind.family()).cloned().unwrap_or_default();
+        for tally in std::mem::take(&mut record.tallies).into_values() {
+            record.tried = record.tried.saturating_add(tally.tried);
+            record.right = record.right.saturating_add(tally.right);
+        }
+        record
     }
 
     /// Records a result. A correct answer counts as a repetition only if one is due, and the exercise is at
     /// least as hard as the one that was missed.
-    pub fn note(&mut self, draw: Draw, is_right: bool, now_s: u64) {
+    pub fn note(&mut self, browser: &str, draw: Draw, is_right: bool, now_s: u64) {
         let record = self.0.entry(draw.kind.family().to_string()).or_default();
-        record.tried = record.tried.saturating_add(1);
-        record.right = record.right.saturating_add(is_right.into());
+        let tally = record.tallies.entry(browser.to_string()).or_default();
+        tally.tried = tally.tried.saturating_add(1);
+        tally.right = tally.right.saturating_add(is_right.into());
         record.level = Some(draw.level);
         let after = |level: Level, passed: u32| {
             let wait_s = REPEAT_AFTER_S.get(passed as usize)?;

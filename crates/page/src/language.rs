@@ -3,7 +3,7 @@
 //!
 //! English is compiled in. Every other language is a file on the site, loaded on first use.
 
-use super::{site, theme};
+use super::site;
 use faultline_learn::translation::{FOLDER, localise, texts_of};
 use faultline_scenario::document::parse_tree;
 use faultline_texts::{Translation, language, text};
@@ -155,7 +155,7 @@ pub fn in_language(path: &str, text: String) -> String {
 
 /// Reloads the page in another language. Without storage, the choice goes into the URL.
 pub fn choose(tag: &str) {
-    let is_kept = theme::storage().is_some_and(|storage| storage.set_item(CHOSEN, tag).is_ok());
+    let is_kept = crate::storage::local().is_some_and(|storage| storage.set_item(CHOSEN, tag).is_ok());
     let Some(location) = web_sys::window().map(|window| window.location()) else { return };
     let _ = match in_address() {
         Some(named) if named == tag => location.reload(),
@@ -204,7 +204,7 @@ fn in_address() -> Option<String> {
 
 /// Returns the user's language tags, most preferred first.
 fn wanted() -> Vec<String> {
-    let chosen = theme::storage().and_then(|storage| storage.get_item(CHOSEN).ok()?);
+    let chosen = crate::storage::local().and_then(|storage| storage.get_item(CHOSEN).ok()?);
     let of_browser = web_sys::window().map(|window| window.navigator().languages()).unwrap_or_default();
     in_address()
         .into_iter()

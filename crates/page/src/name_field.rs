@@ -1,6 +1,7 @@
 //! A single-line text field that commits its value when editing ends.
 
 use super::view::{View, draw_keyed};
+use crate::typed_text::KeepTyped;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
@@ -46,8 +47,10 @@ impl View for Keyed {
         let leave =
             move |event: FocusEvent| event.target_unchecked_into::<HtmlInputElement>().set_value(&text);
         html! {
-            <input id={field_id(key)} class={field.class} aria-label={field.label.clone()} placeholder={field.hint} value={field.text.clone()}
-                onchange={typed} onblur={leave} />
+            <KeepTyped name={key.clone()} is_applied=true>
+                <input id={field_id(key)} class={field.class} aria-label={field.label.clone()} placeholder={field.hint} value={field.text.clone()}
+                    onchange={typed} onblur={leave} />
+            </KeepTyped>
         }
     }
 }

@@ -6,6 +6,7 @@
 //! the unit and range. Nothing is graded, locked or run until the text has exactly one reading. A new unit is
 //! a line in `MEASURES` there. Test: `crates/board/tests/suite/typed_numbers.rs`.
 
+use crate::typed_text::KeepTyped;
 use faultline_learn::translation::SETTINGS;
 use faultline_quantity::typed::{Field, Reading, Typed, Wrong};
 use faultline_texts::{content, separator, text};
@@ -136,14 +137,17 @@ impl Component for NumberField {
         });
         let status = format!("{}-said", props.id);
         let now = if let Reading::Number(number) = reading { Some(number.to_string()) } else { None };
+        let input = html! {
+            <input type="text" inputmode="decimal" autocomplete="off" ref={self.input.clone()} id={props.id.clone()}
+                role={props.step.map(|_| "spinbutton")} aria-valuenow={now.filter(|_| props.step.is_some())}
+                aria-label={props.label.clone()} aria-describedby={format!("{} {status}", props.described_by).trim_start().to_string()}
+                aria-invalid={(is_wrong || props.is_refused).then_some("true")} disabled={props.disabled}
+                value={self.text.clone()} {oninput} onchange={link.callback(|_: Event| Act::Leave)} {onkeydown} />
+        };
         html! {
             <div class="typed">
                 <span class="control">
-                    <input type="text" inputmode="decimal" autocomplete="off" ref={self.input.clone()} id={props.id.clone()}
-                        role={props.step.map(|_| "spinbutton")} aria-valuenow={now.filter(|_| props.step.is_some())}
-                        aria-label={props.label.clone()} aria-describedby={format!("{} {status}", props.described_by).trim_start().to_string()}
-                        aria-invalid={(is_wrong || props.is_refused).then_some("true")} disabled={props.disabled}
-                        value={self.text.clone()} {oninput} onchange={link.callback(|_: Event| Act::Leave)} {onkeydown} />
+                    if props.is_answer { <KeepTyped name={props.id.clone()}>{ input }</KeepTyped> } else { { input } }
                     { props.unit.clone() }
                 </span>
                 <p id={status} role="status" class={matches!(reading, Reading::Wrong(_)).then_some("refusal")}>{ self.status_text(props, &reading) }</p>

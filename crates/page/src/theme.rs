@@ -3,6 +3,7 @@
 //! All colours are custom properties in `styles.css`. A canvas cannot use those by name, so they are read
 //! once per theme.
 
+use crate::storage;
 use gloo::events::EventListener;
 use web_sys::{Element, Event, Window};
 use yew::Callback;
@@ -59,14 +60,14 @@ impl Theme {
 
     /// Saves the theme for the next visit, if storage is available.
     pub fn remember(self) {
-        if let Some(storage) = storage() {
+        if let Some(storage) = storage::local() {
             let _ = storage.set_item(STORAGE_KEY, self.name());
         }
     }
 
     /// Returns whether the user has saved a theme, which overrides the system's preference.
     pub fn is_remembered() -> bool {
-        storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok().flatten()).is_some()
+        storage::local().and_then(|storage| storage.get_item(STORAGE_KEY).ok().flatten()).is_some()
     }
 }
 
@@ -136,8 +137,4 @@ fn window() -> Option<Window> {
 
 fn root() -> Option<Element> {
     window()?.document()?.document_element()
-}
-
-pub fn storage() -> Option<web_sys::Storage> {
-    window()?.local_storage().ok().flatten()
 }

@@ -12,7 +12,6 @@ mod lesson_format;
 mod lesson_review;
 mod lessons;
 mod program_comparison;
-mod progress_file;
 mod puzzles;
 mod sample_class;
 mod sample_hand_ins;

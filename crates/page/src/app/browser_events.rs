@@ -8,7 +8,7 @@ use crate::playground::Section;
 use crate::route::Route;
 use crate::site;
 use crate::teach::folders::dropped;
-use crate::theme::{self, Theme};
+use crate::theme::Theme;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -89,11 +89,11 @@ pub(super) fn listen(send: &Callback<Message>) -> Vec<EventListener> {
 /// Returns whether this browser has never shown the introduction. A browser without storage skips the
 /// introduction.
 fn is_new_here() -> bool {
-    theme::storage().is_some_and(|storage| storage.get_item(VISITED) == Ok(None))
+    crate::storage::local().is_some_and(|storage| storage.get_item(VISITED) == Ok(None))
 }
 
 fn remember_visit() {
-    let _ = theme::storage().map(|storage| storage.set_item(VISITED, "1"));
+    let _ = crate::storage::local().map(|storage| storage.set_item(VISITED, "1"));
 }
 
 /// Signals to `offline.js` that the page can be reloaded.

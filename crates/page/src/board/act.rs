@@ -147,6 +147,7 @@ impl Editor {
     /// Applies an editor action. Returns whether the view must be redrawn.
     pub(super) fn perform(&mut self, all: &BoardEditors, act: Act) -> bool {
         let props = &all.one(self.touched);
+        self.has_selected |= !matches!(self.selected, Selected::Nothing);
         match act {
             Act::Resized => self.measure(&all.layout),
             Act::Touch(cluster) => return self.touch(cluster),
@@ -154,8 +155,7 @@ impl Editor {
             Act::Add(..) | Act::Select(_) | Act::Toggle(_) | Act::Type(Some(_)) if self.take_drag_click() => {
             }
             Act::Add(kind, product) => {
-                let (product, beside) =
-                    (product.map(|product| (product, None)), self.selected.one().map(str::to_string));
+                let (product, beside) = (product.map(|product| (product, None)), self.anchor(props));
                 self.take_from_palette(props, NewPart { kind, product, beside, at: None });
             }
             Act::AddLoaded(Ok(part)) => self.add(props, part),

@@ -33,9 +33,11 @@ pub struct Props {
     pub chars_max: usize,
     /// Id of the element to focus when a key ends the editing.
     pub back_to: AttrValue,
-    /// Called with the text at each pause in typing. If `None`, Escape restores the initial text.
+    /// Whether Escape keeps what was typed, and does not restore the initial text.
     #[prop_or_default]
-    pub paused: Option<Callback<String>>,
+    pub is_kept: bool,
+    /// Called with the text at each pause in typing, so that it survives a reload.
+    pub paused: Callback<String>,
     /// Called with the final text after Enter, Escape or a click elsewhere.
     pub done: Callback<String>,
 }
@@ -58,7 +60,7 @@ pub fn InPlace(props: &Props) -> Html {
         });
     }
     let oninput = {
-        let (pause, paused) = (pause.clone(), props.paused.clone().unwrap_or_default());
+        let (pause, paused) = (pause.clone(), props.paused.clone());
         move |event: InputEvent| {
             let (typed, paused) = (event.target_unchecked_into::<HtmlInputElement>().value(), paused.clone());
             pause.replace(
@@ -67,7 +69,7 @@ pub fn InPlace(props: &Props) -> Html {
         }
     };
     let placeholder = props.is_placeholder.then(|| first.clone());
-    let (back_to, is_kept) = (props.back_to.clone(), props.paused.is_some());
+    let (back_to, is_kept) = (props.back_to.clone(), props.is_kept);
     let onkeydown = move |event: KeyboardEvent| {
         let field = event.target_unchecked_into::<HtmlInputElement>();
         match event.key().as_str() {

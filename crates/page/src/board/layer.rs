@@ -99,11 +99,12 @@ impl<'l> Layer<'l> {
 
     fn name_field(&self, key: &str, place: &Placed) -> Html {
         let renamed = key.to_string();
-        let done = self.when_typed(self.act.reform(move |name| Act::Rename(renamed.clone(), name)));
+        let paused = self.act.reform(move |name| Act::Rename(renamed.clone(), name));
+        let done = self.when_typed(paused.clone());
         let corner = (place.at.0 - place.size.0 / 2.0 + 4.0, place.at.1 - place.size.1 / 2.0 + 4.0);
         html! {
             <InPlace key={key.to_string()} at={corner} width={place.size.0 - 8.0} label={text!("board.new-name")} text={self.drawing.name(key)}
-                chars_max={NAME_CHARS_MAX} back_to={grip_id(self.props.cluster, key)} {done} />
+                chars_max={NAME_CHARS_MAX} back_to={grip_id(self.props.cluster, key)} {paused} {done} />
         }
     }
 

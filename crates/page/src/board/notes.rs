@@ -90,7 +90,7 @@ impl Layer<'_> {
         let is_placeholder = self.typing() == Some(&Typing::NewNote(number));
         html! {
             <InPlace key={number} at={((x - 7.0).min(self.surface.size.0 - WIDTH).max(0.0), y - LINE - 2.0)} width={WIDTH} label={text!("board.note", number = (number + 1))}
-                text={note.text.clone()} chars_max={NOTE_CHARS_MAX} back_to={self.note_id(number)} {is_placeholder} done={self.when_typed(paused.clone())} {paused} />
+                text={note.text.clone()} chars_max={NOTE_CHARS_MAX} back_to={self.note_id(number)} {is_placeholder} is_kept=true done={self.when_typed(paused.clone())} {paused} />
         }
     }
 }

@@ -5,101 +5,86 @@ use super::act::Act;
 use super::start::written_out;
 use super::state::{Editor, designs};
 use crate::route::Route;
+use crate::storage::{self, keys};
 use faultline_scenario as scenario;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
 use faultline_texts::text;
 use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
-use web_sys::Storage;
 use yew::Callback;
 
-/// Storage key of the design currently on the board.
-const KEPT: &str = "faultline-board";
-/// Prefix of the storage keys of saved designs. The time of saving follows, in ms.
-const SHELVED: &str = "faultline-board-design-";
-const SHELVED_MAX: usize = 50;
-/// Maximum size of a stored scenario, in bytes. A larger scenario can be saved as a file.
-const KEPT_BYTES_MAX: usize = 512 << 10;
+const DESIGNS_MAX: usize = 50;
 
 /// Returns the storage key of the design edited at `route`. `None` for interviews, which store their own
 /// design, and for runs kept in the URL.
 fn entry(route: &Route) -> Option<String> {
     match route {
-        Route::Build => Some(KEPT.to_string()),
-        Route::Challenge(name) => Some(format!("{KEPT}-challenge-{name}")),
+        Route::Build => Some(keys::BOARD.to_string()),
+        Route::Challenge(name) => Some(format!("{}{name}", keys::CHALLENGE_BOARD)),
         _ => None,
     }
 }
 
 /// Returns the scenario last stored for the board at `route`, if it is still valid.
 pub fn kept(route: &Route) -> Option<String> {
-    let text = storage()?.get_item(&entry(route)?).ok()??;
+    let text = storage::read_text(&entry(route)?)?;
     scenario::parse(&text).is_ok().then_some(text)
 }
 
+/// Stores the design on the board. It replaces the stored one, which this tab follows.
 pub fn keep(route: &Route, scenario: &str) {
-    // If storage is full, the previous version stays.
-    let _ = entry(route).map(|entry| put(&entry, scenario));
+    entry(route).iter().for_each(|entry| _ = storage::write_text(entry, scenario));
 }
 
-/// Returns the storage key and scenario of each saved design, newest first, excluding the design on the
-/// board.
-pub fn saved() -> Vec<(String, String)> {
-    let Some(storage) = storage() else { return Vec::new() };
-    let entries = (0..storage.length().unwrap_or(0)).filter_map(|number| storage.key(number).ok()?);
-    let with_text = |entry: String| Some((entry.clone(), storage.get_item(&entry).ok()??));
-    let mut all: Vec<(String, String)> =
-        entries.filter(|entry| entry.starts_with(SHELVED)).filter_map(with_text).collect();
-    all.sort_by(|one, other| other.0.cmp(&one.0));
-    all
+/// One of *My designs*. It never changes: the board works on a copy.
+pub struct Saved {
+    pub key: String,
+    pub scenario: String,
 }
 
-/// Adds a scenario to the saved designs. The error is a message for the user.
-pub fn save_design(scenario: &str) -> Result<(), String> {
-    let all = saved();
-    if all.iter().any(|(_, kept)| kept == scenario) {
-        return Ok(());
+impl Saved {
+    /// Returns the time of saving in ms since the Unix epoch, or `None` for a board that came from a progress file.
+    pub fn saved_ms(&self) -> Option<f64> {
+        self.key.strip_prefix(keys::DESIGN).filter(|time| !time.starts_with('0'))?.parse().ok()
     }
-    if all.len() >= SHELVED_MAX {
-        return Err(text!("designs.too-many", most = SHELVED_MAX));
+}
+
+/// Returns the saved designs, newest first.
+pub fn saved() -> Vec<Saved> {
+    let all = storage::with(|store| store.keys(keys::DESIGN)).into_iter().rev();
+    all.filter_map(|key| Some(Saved { scenario: storage::read_text(&key)?, key })).collect()
+}
+
+/// Adds a scenario to the saved designs. Returns `false` if it is among them already. The error is a message for the user.
+pub fn save_design(scenario: &str) -> Result<bool, String> {
+    let (all, new) = (saved(), written_out(scenario));
+    if all
+        .iter()
+        .any(|saved| saved.scenario == scenario || new.is_ok() && written_out(&saved.scenario) == new)
+    {
+        return Ok(false);
     }
-    put(&format!("{SHELVED}{:.0}", js_sys::Date::now()), scenario)
-}
-
-/// Makes `scenario` the design being edited, and deletes its saved `entry`. The previous design is saved
-/// unless it is empty. An error loses no design.
-pub fn exchange(scenario: &str, entry: Option<&str>) -> Result<(), String> {
-    let has_parts = |text: &String| {
-        let drawn = as_on_board(&parse_tree(text).unwrap_or_default());
-        designs(&drawn)
-            .iter()
-            .any(|design| design["design"]["parts"].as_object().is_none_or(|parts| !parts.is_empty()))
-    };
-    entry.into_iter().for_each(forget);
-    let exchanged = kept(&Route::Build)
-        .filter(has_parts)
-        .map_or(Ok(()), |open| save_design(&open))
-        .and_then(|()| put(KEPT, scenario));
-    if let Some(entry) = entry.filter(|_| exchanged.is_err()) {
-        put(entry, scenario)?;
+    if all.len() >= DESIGNS_MAX {
+        return Err(text!("designs.too-many", most = DESIGNS_MAX));
     }
-    exchanged
+    let after_newest = all.iter().filter_map(Saved::saved_ms).fold(0.0, f64::max) + 1.0;
+    put(&format!("{}{:.0}", keys::DESIGN, js_sys::Date::now().max(after_newest)), scenario).map(|()| true)
 }
 
-pub fn forget(entry: &str) {
-    let _ = storage().map(|storage| storage.remove_item(entry));
+/// Puts `scenario` on the board. The design that was there is saved first, unless it is empty.
+pub fn replace_board(scenario: &str) -> Result<(), String> {
+    let has_parts = |text: &String| keys::has_parts(&parse_tree(text).unwrap_or_default());
+    kept(&Route::Build).filter(has_parts).map(|open| save_design(&open)).transpose()?;
+    put(keys::BOARD, scenario)
 }
 
-fn put(entry: &str, scenario: &str) -> Result<(), String> {
-    let kept = storage()
-        .filter(|_| scenario.len() <= KEPT_BYTES_MAX)
-        .and_then(|storage| storage.set_item(entry, scenario).ok());
-    kept.ok_or_else(|| text!("designs.no-room").to_string())
-}
-
-fn storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
+fn put(key: &str, scenario: &str) -> Result<(), String> {
+    if storage::with(|store| store.try_set(key, scenario)) {
+        Ok(())
+    } else {
+        Err(text!("designs.no-room").to_string())
+    }
 }
 
 /// Listens for another tab's changes to the stored board at `route`.

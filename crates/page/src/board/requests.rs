@@ -4,6 +4,7 @@ use super::BoardEditor;
 use super::act::Act;
 use super::state::Editor;
 use crate::route::Route;
+use crate::typed_text::KeepTyped;
 use crate::view::{View, draw};
 use faultline_board::Drawing;
 use faultline_board::holders::{Holders, hold, place_new_kinds};
@@ -54,8 +55,10 @@ impl View for Requests {
                     <div class="board-ways" role="group" aria-label={text!("board.ready")}>{ for ReadyMade::ALL.map(ready) }</div>
                 }
                 <p id="asked-about">{ text!("board.steps-about") }</p>
-                <textarea rows={rows.to_string()} spellcheck="false" aria-label={text!("board.steps")} aria-describedby="asked-about"
-                    placeholder={text!("board.steps-such-as")} value={self.written.clone()} onchange={self.act.reform(move |event| Act::WriteRequests(typed(event)))} />
+                <KeepTyped name="requests" is_applied=true>
+                    <textarea rows={rows.to_string()} spellcheck="false" aria-label={text!("board.steps")} aria-describedby="asked-about"
+                        placeholder={text!("board.steps-such-as")} value={self.written.clone()} onchange={self.act.reform(move |event| Act::WriteRequests(typed(event)))} />
+                </KeepTyped>
                 <>{ for self.warnings.iter().map(|warning| html! { <p class="board-gap">{ warning.clone() }</p> }) }</>
                 if !self.sql.is_empty() { <pre tabindex="0" role="region" aria-label={text!("board.steps-sql")}>{ self.sql.clone() }</pre> }
             </details>

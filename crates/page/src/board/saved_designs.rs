@@ -1,5 +1,6 @@
 //! The dialog of designs saved in the browser, each with its name and a thumbnail.
 
+use super::persistence::Saved;
 use super::state::designs;
 use super::{BoardCommand, persistence, start};
 use crate::app::Message;
@@ -8,6 +9,7 @@ use crate::name_field::{NameField, name_field};
 use crate::route::Route;
 use crate::running::Running;
 use crate::shared::Shared;
+use crate::storage::{self, keys};
 use crate::view::View;
 use faultline_board::Drawing;
 use faultline_board::layout::{BoxRequest, Pair, arrange, seen};
@@ -52,19 +54,22 @@ fn SavedDesigns(props: &Designs) -> Html {
         props.running.as_ref().map(|running| running.kept.to_string()).filter(|kept| !kept.is_empty());
     let open = if is_on_board { running.clone() } else { persistence::kept(&Route::Build) };
     let saved = persistence::saved();
-    let names: Vec<String> =
-        open.iter().chain(saved.iter().map(|(_, text)| text)).map(|text| name(&drawings(text))).collect();
+    let names: Vec<String> = open
+        .iter()
+        .chain(saved.iter().map(|saved| &saved.scenario))
+        .map(|text| name(&drawings(text)))
+        .collect();
     let free =
         (1..)
             .map(|number| {
                 if number == 1 { text!("board.mine").to_string() } else { text!("designs.numbered", number) }
             })
             .find(|name| !names.contains(name));
-    let go_to = |scenario: Option<String>, entry: Option<String>| {
+    let go_to = |scenario: Option<String>| {
         let (send, last) = (props.send.clone(), last.clone());
         move |_: MouseEvent| match scenario
             .as_ref()
-            .map_or(Ok(()), |scenario| persistence::exchange(scenario, entry.as_deref()))
+            .map_or(Ok(()), |scenario| persistence::replace_board(scenario))
         {
             Ok(()) => {
                 [Message::ClosePopup, Message::OpenBoard].into_iter().for_each(|message| send.emit(message))
@@ -73,11 +78,14 @@ fn SavedDesigns(props: &Designs) -> Html {
         }
     };
     let keep =
-        running.filter(|_| !is_on_board).map(|scenario| {
+        running.filter(|text| keys::has_parts(&parse_tree(text).unwrap_or_default())).map(|scenario| {
             let last = last.clone();
             move |_: MouseEvent| {
-                last.set(persistence::save_design(&scenario).map_or_else(LastAction::Refused, |()| {
-                    LastAction::Status(text!("designs.kept").to_string())
+                last.set(persistence::save_design(&scenario).map_or_else(LastAction::Refused, |is_new| {
+                    LastAction::Status(
+                        if is_new { text!("designs.kept") } else { text!("designs.kept-already") }
+                            .to_string(),
+                    )
                 }))
             }
         });
@@ -87,16 +95,17 @@ fn SavedDesigns(props: &Designs) -> Html {
             let (label, done) = (text!("board.design-name").to_string(), props.send.reform(|name| Message::BoardCommand(0, BoardCommand::RenameDesign(name))));
             name_field("shelf".to_string(), NameField { class: "board-title", label, hint: "", text: name(std::slice::from_ref(first)), done })
         });
-        html! { <li class="current">{ card(&drawings, field.is_none(), go_to(None, None).into()) }{ for field }<span>{ text!("designs.on-board") }</span></li> }
+        html! { <li class="current">{ card(&drawings, field.is_none(), go_to(None).into()) }{ for field }<span>{ text!("designs.on-board") }</span></li> }
     });
-    let other = |(entry, text): &(String, String)| {
+    let other = |saved: &Saved| {
+        let Saved { key: entry, scenario: text } = saved;
         let (drawings, is_doubted) = (drawings(text), *last == LastAction::ConfirmingDelete(entry.clone()));
         let (last, doomed, name) = (last.clone(), entry.clone(), name(&drawings));
         let label =
             if is_doubted { text!("designs.delete-surely", name) } else { text!("designs.delete-it", name) };
         let onclick = move |_: MouseEvent| {
             if is_doubted {
-                persistence::forget(&doomed);
+                storage::remove(&doomed);
             }
             last.set(if is_doubted {
                 LastAction::Status(text!("designs.deleted", name))
@@ -106,7 +115,8 @@ fn SavedDesigns(props: &Designs) -> Html {
         };
         html! {
             <li key={entry.clone()}>
-                { card(&drawings, true, go_to(Some(text.clone()), Some(entry.clone())).into()) }
+                { card(&drawings, true, go_to(Some(text.clone())).into()) }
+                if let Some(ms) = saved.saved_ms() { <small>{ date(ms) }</small> }
                 <button class={classes!("plain", is_doubted.then_some("doubted"))} aria-label={label.clone()} {onclick}>
                     { if is_doubted { label } else { text!("designs.delete").to_string() } }
                 </button>
@@ -116,8 +126,8 @@ fn SavedDesigns(props: &Designs) -> Html {
     html! {
         <Dialog title={text!("designs.title")} class="shelf" on_close={props.send.reform(|()| Message::ClosePopup)}>
             <div class="board-ways">
-                <button class="primary" onclick={go_to(Some(start::empty(&free.unwrap_or_default())), None)}>{ text!("designs.new") }</button>
-                if let Some(onclick) = keep { <button {onclick}>{ text!("designs.keep") }</button> }
+                <button class="primary" onclick={go_to(Some(start::empty(&free.unwrap_or_default())))}>{ text!("designs.new") }</button>
+                if let Some(onclick) = keep { <button {onclick}>{ if is_on_board { text!("designs.keep-copy") } else { text!("designs.keep") } }</button> }
             </div>
             { match &*last {
                 LastAction::Status(words) => html! { <p role="status">{ words.clone() }</p> },
@@ -127,6 +137,12 @@ fn SavedDesigns(props: &Designs) -> Html {
             <ul>{ for on_board }<>{ for saved.iter().map(other) }</></ul>
         </Dialog>
     }
+}
+
+/// Formats a time of saving, which tells apart copies of one name.
+fn date(ms: f64) -> String {
+    let style = js_sys::JSON::parse(r#"{"dateStyle":"medium","timeStyle":"short"}"#).unwrap_or_default();
+    js_sys::Date::new(&ms.into()).to_locale_string(faultline_texts::language(), &style).into()
 }
 
 /// Returns a scenario's designs as they appear in the editor.

@@ -52,6 +52,8 @@ pub struct Editor {
     /// Actions queued until the worker has sent the running scenario.
     pub too_early: Vec<Act>,
     pub selected: Selected,
+    /// Whether anything was selected since the editor opened.
+    pub has_selected: bool,
     pub typing: Option<Typing>,
     /// The wire that was drawn last, while its choices are shown.
     pub new_wire: Option<(String, String)>,
@@ -118,6 +120,7 @@ impl Component for Editor {
             awaited: 0,
             too_early: Vec::new(),
             selected: Selected::Nothing,
+            has_selected: false,
             typing: None,
             new_wire: None,
             wire_changes: Vec::new(),
@@ -273,6 +276,14 @@ impl Editor {
                 (cluster, Selected::Nothing, None, None);
         }
         is_another
+    }
+
+    /// Returns the part to which a new one is wired: the selected one. On a stored board that was just opened, the drawing
+    /// goes on from its last wire.
+    pub fn anchor(&self, props: &BoardEditor) -> Option<String> {
+        let is_resumed = !self.has_selected && self.home == route::Route::Build;
+        let last_wired = || self.drawing(props).wires().last().map(|(_, to)| to.to_string());
+        self.selected.one().map(str::to_string).or_else(|| last_wired().filter(|_| is_resumed))
     }
 
     /// Puts a part on the board, and selects it.

@@ -2,7 +2,9 @@
 
 use super::picture::hue;
 use super::{Act, ByHand, Open, steps_of};
+use crate::dropdown::dropdown;
 use crate::figure::Switches;
+use crate::typed_text::KeepTyped;
 use crate::view::draw;
 use faultline_by_hand::edit::{self, FAULTS};
 use faultline_by_hand::playback::{Exchange, Message, MessageState, Played, Target, Tone};
@@ -11,7 +13,7 @@ use faultline_scenario::script::{Action, Label, Lifted, Request, Script, Verb};
 use faultline_texts::{separator, text};
 use faultline_workload::operation::Number;
 use std::collections::BTreeMap;
-use web_sys::{HtmlInputElement, HtmlSelectElement};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
 /// Number of recent requests listed per client. The next two constants limit the statements and messages
@@ -77,28 +79,11 @@ impl ByHand {
         html! { <button {disabled} {onclick} aria-label={format!("{words}: {subject}")}>{ words }</button> }
     }
 
-    /// Renders a dropdown that reports the selected index.
-    fn choice(
-        &self,
-        label: String,
-        entries: Vec<String>,
-        chosen: usize,
-        act: impl Fn(usize) -> Act + 'static,
-    ) -> Html {
-        let onchange = self.send.reform(move |event: Event| {
-            act(event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize)
-        });
-        // The browser keeps the user's selection, so the key recreates an option whose selected state
-        // changes.
-        let option = |(index, entry): (usize, String)| html! { <option key={format!("{index} {}", index == chosen)} selected={index == chosen}>{ entry }</option> };
-        html! { <select aria-label={label} {onchange}>{ for entries.into_iter().enumerate().map(option) }</select> }
-    }
-
     fn keys_to_choose(&self, script: &Script) -> Html {
         let keys: Vec<String> = script.all_keys().iter().map(ToString::to_string).collect();
         html! {
             if keys.len() > 1 {
-                <div class="hand-line-up"><span>{ text!("hand.key") }</span>{ self.choice(text!("hand.key").to_string(), keys, self.key, Act::Choose) }</div>
+                <div class="hand-line-up"><span>{ text!("hand.key") }</span>{ dropdown(text!("hand.key").to_string(), keys, self.key, self.send.reform(Act::Choose)) }</div>
             }
         }
     }
@@ -235,7 +220,9 @@ impl ByHand {
         });
         html! {
             <div class="hand-statement">
-                <textarea rows="3" lang="en" spellcheck="false" autocapitalize="off" aria-label={text!("hand.statement-of", client = title)} value={text} {oninput} />
+                <KeepTyped name={format!("statement {client}")}>
+                    <textarea rows="3" lang="en" spellcheck="false" autocapitalize="off" aria-label={text!("hand.statement-of", client = title)} value={text} {oninput} />
+                </KeepTyped>
                 { self.button_for(text!("hand.send-statement"), title, action) }
             </div>
         }
@@ -264,7 +251,12 @@ impl ByHand {
         let act = move |index: usize| {
             Act::Do(Action::Ask { client: label.clone(), node: names.get(index).cloned().flatten() })
         };
-        let list = self.choice(text!("hand.asks-of", client = node.title), titles.collect(), chosen, act);
+        let list = dropdown(
+            text!("hand.asks-of", client = node.title),
+            titles.collect(),
+            chosen,
+            self.send.reform(act),
+        );
         html! { <fieldset disabled={waits}><span class="quiet">{ text!("hand.asks") }</span>{ list }</fieldset> }
     }
 
@@ -367,7 +359,7 @@ impl ByHand {
             <section class="hand-faults" aria-label={text!("hand.do")}>
                 <div class="hand-line-up">
                     <b>{ text!("hand.do") }</b>
-                    if !kinds.is_empty() { { self.choice(text!("hand.target").to_string(), titles, chosen, aim) } }
+                    if !kinds.is_empty() { { dropdown(text!("hand.target").to_string(), titles, chosen, self.send.reform(aim)) } }
                 </div>
                 <div class="hand-line-up">
                     { for kinds.iter().map(begin) }

@@ -2,7 +2,7 @@
 
 use super::{FOLDER, won};
 use crate::icon::icon;
-use crate::progress_file::ProgressFile;
+use crate::progress_file;
 use crate::site;
 use faultline_texts::text;
 use serde::Deserialize;
@@ -44,7 +44,7 @@ impl Component for List {
                 html! {
                     <>
                         <ol class="cards challenges">{ for entries.iter().enumerate().map(card) }</ol>
-                        <ProgressFile is_begun={entries.iter().any(|entry| won::is_won(&entry.name))} />
+                        { progress_file::controls() }
                     </>
                 }
             }

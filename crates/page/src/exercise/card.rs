@@ -88,6 +88,9 @@ pub fn Card(props: &Props) -> Html {
                 None => {
                     let is_right = exercise.is_solved_by(&answers);
                     super::note(draw, is_right);
+                    answers
+                        .keys()
+                        .for_each(|field| crate::typed_text::forget(&format!("{} {field}", draw.path())));
                     was_checked.replace(true);
                     on_change.emit(Response { answers: answers.clone(), is_right: Some(is_right) });
                 }
@@ -96,7 +99,8 @@ pub fn Card(props: &Props) -> Html {
     };
     let answers = if *mode == Mode::Solved { &solution } else { &response.answers };
     let typed = typed.borrow().clone();
-    let form = Form { exercise: &exercise, answers, typed: &typed, is_final, id, on_answer };
+    let form =
+        Form { exercise: &exercise, answers, typed: &typed, is_final, id, path: draw.path(), on_answer };
     let picture = exercise.solved.as_ref().filter(|_| is_final).or(exercise.diagram.as_ref());
     html! {
         <form class="exercise-card" lang={language()} aria-label={props.place.clone()} {onsubmit}>

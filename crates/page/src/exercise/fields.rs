@@ -1,6 +1,7 @@
 //! An exercise's answer controls, and their right or wrong marks once the answers are final.
 
 use crate::icon::icon;
+use crate::typed_text::KeepTyped;
 use faultline_exercise::answer::{Choice, Input};
 use faultline_exercise::diagram::Shape;
 use faultline_exercise::witness::Witness;
@@ -22,6 +23,8 @@ pub struct Form<'a> {
     pub is_final: bool,
     /// A unique number that separates this card's radio buttons from those of other cards.
     pub id: u32,
+    /// The exercise's path, under which unchecked text is kept.
+    pub path: String,
     /// Called with a field's id and its new answer.
     pub on_answer: Callback<(String, String)>,
 }
@@ -78,10 +81,11 @@ impl Form<'_> {
             matches!(&field.input, Input::Number { unit, .. } if unit != "ms").then_some("decimal");
         let class =
             self.is_final.then(|| if field.judge(self.answers) == Ok(true) { "true" } else { "untrue" });
-        html! {
+        let input = html! {
             <input type="text" {class} {inputmode} autocomplete="off" spellcheck="false" maxlength={TYPED_CHARS_MAX} aria-label={label}
                 readonly={self.is_final} value={self.as_typed(field).to_string()} {oninput} />
-        }
+        };
+        html! { if self.is_final { { input } } else { <KeepTyped name={format!("{} {}", self.path, field.id)}>{ input }</KeepTyped> } }
     }
 
     /// Renders all answer fields. A field inside the diagram appears here only to correct a wrong answer.

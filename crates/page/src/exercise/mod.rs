@@ -16,16 +16,17 @@ pub use endless::{LessonExercises, level_name};
 pub use pages::{KindPage, KindsPage, RepeatPage};
 pub use sheet::ExerciseSheet;
 
-use crate::storage;
+use crate::storage::{
+    self,
+    keys::{EXERCISES, TALLY},
+};
+use crate::study::random_seed;
 use faultline_learn::practice::{Draw, PracticeLog};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// Storage key of the [`PracticeLog`].
-pub const LOG: &str = "faultline-exercises";
-
 fn log() -> PracticeLog {
-    storage::read(LOG).unwrap_or_default()
+    storage::read(EXERCISES).unwrap_or_default()
 }
 
 fn now_s() -> u64 {
@@ -34,13 +35,13 @@ fn now_s() -> u64 {
 
 /// Records the result of an exercise in the practice log.
 pub fn note(draw: Draw, is_right: bool) {
-    let mut log = log();
-    log.note(draw, is_right, now_s());
-    storage::write(LOG, &log);
+    let browser = storage::read_text(TALLY).unwrap_or_else(|| random_seed().to_string());
+    storage::write_text(TALLY, &browser);
+    storage::update(EXERCISES, |log: &mut PracticeLog| log.note(&browser, draw, is_right, now_s()));
 }
 
 pub fn is_begun() -> bool {
-    storage::read_text(LOG).is_some()
+    storage::read_text(EXERCISES).is_some()
 }
 
 /// Renders a link to the missed exercises that are due for repetition, if there are any.

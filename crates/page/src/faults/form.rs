@@ -61,6 +61,13 @@ fn Form(props: &FaultForm) -> Html {
             }
         })
     };
+    // A question without choices of its own asks for a shard.
+    let or_shards = |own: Vec<(String, String)>| {
+        let shards = target::shards(&layout, draft.database.as_deref())
+            .into_iter()
+            .map(|shard| (shard.clone(), shard));
+        if own.is_empty() { Vec::from_iter(shards) } else { own }.into_iter()
+    };
     let target_list = |label: &'static str, with_everything, value: &str, on_choose| {
         html! {
                    { draw(TargetList {
@@ -89,14 +96,14 @@ fn Form(props: &FaultForm) -> Html {
                         text!("faults.which-database"),
                         target::databases(&layout).into_iter(),
                         database,
-                        change(|draft, key| draft.database = Some(key)),
+                        change(|draft, key| (draft.database, draft.amount) = (Some(key), 1.0)),
                     ) }
                 }
                 if let Some(amounts) = questions.amounts {
                     { choices(
                         "amount",
                         amounts.question,
-                        amounts.choices.iter().map(|amount| (amount.to_string(), amounts.describe(*amount))),
+                        or_shards(amounts.choices.iter().map(|amount| (amount.to_string(), amounts.describe(*amount))).collect()),
                         &draft.amount.to_string(),
                         change(|draft, value| draft.amount = finite(&value).unwrap_or(draft.amount)),
                     ) }
@@ -105,7 +112,7 @@ fn Form(props: &FaultForm) -> Html {
                     { choices(
                         "place",
                         place.question,
-                        place.choices.iter().map(|place| (place.to_string(), place_words(place).to_string())),
+                        or_shards(place.choices.iter().map(|place| (place.to_string(), place_words(place).to_string())).collect()),
                         &draft.from,
                         change(|draft, value| draft.from = value),
                     ) }

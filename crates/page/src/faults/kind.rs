@@ -196,11 +196,11 @@ impl Kind {
 
     /// Returns the definition of the fault's form.
     pub fn questions(self) -> Questions {
-        // Shards and devices are numbers without a unit.
+        // Shards and devices are numbers without a unit. The form lists the shards that the design has.
         let numbers = |question, choices, default| amounts(question, choices, default, "", "");
         let slower = |choices, default| amounts(text!("faults.how-slow"), choices, default, "", "×");
         let percent = |question, choices, default| amounts(question, choices, default, "", " %");
-        let shard = || numbers(text!("faults.which-shard"), &[1.0, 2.0, 3.0, 4.0], 1.0);
+        let shard = || numbers(text!("faults.which-shard"), &[], 1.0);
         match self {
             Kind::Partition => ask(text!("faults.partition-about"), TargetKind::Sides, |draft, layout| {
                 Ok(FaultSpec::Partition { groups: draft.sides(layout)? })
@@ -304,7 +304,7 @@ impl Kind {
                 Ok(FaultSpec::Merge { shard: draft.amount as u16, into, database: None })
             })
             .with(shard())
-            .at(text!("faults.into-which"), &["1", "2", "3", "4"], "2"),
+            .at(text!("faults.into-which"), &[], "2"),
             Kind::SchemaChange => ask(text!("faults.schema-change-about"), TargetKind::Given, |draft, _| {
                 Ok(FaultSpec::SchemaChange { shard: draft.amount as u16, database: None })
             })

@@ -141,6 +141,21 @@ pub fn databases(layout: &Layout) -> Vec<(String, String)> {
     all
 }
 
+/// Returns the numbers of the shards of a database, or of any database if `database` is `None`. They include spare shards.
+pub fn shards(layout: &Layout, database: Option<&str>) -> Vec<String> {
+    let mut all = std::collections::BTreeSet::new();
+    for cluster in &layout.clusters {
+        let parts = cluster
+            .parts
+            .iter()
+            .filter(|part| part.kind == "database" && database.is_none_or(|key| key == part.key));
+        all.extend(
+            parts.flat_map(|part| &part.nodes).filter_map(|node| cluster.nodes[usize::from(*node)].shard),
+        );
+    }
+    all.into_iter().map(|shard| (u16::from(shard) + 1).to_string()).collect()
+}
+
 /// Returns the target values of the ring nodes whose values begin with `prefix`.
 pub fn ring_nodes<'a>(layout: &'a Layout, prefix: &'a str) -> impl Iterator<Item = String> + 'a {
     let nodes =

@@ -80,7 +80,7 @@ impl Room {
 
     fn dive_form(&self, dive: &DeepDive, key: &str) -> Html {
         let name = dive.name.clone();
-        self.answer_form(key, text!("room.predict"), move |words| {
+        self.answer_form(&format!("{name} {key}"), text!("room.predict"), move |words| {
             Act::Dive(name.clone(), DiveMove::Answer(words))
         })
     }

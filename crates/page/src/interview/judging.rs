@@ -98,8 +98,10 @@ impl Judging {
             judging.review_model(question, attempt, results);
         }
         if matches!(attempt.phase, Phase::Explain | Phase::Defend) {
-            judging.parts =
-                brief.scenario(&first).map(|run| Names::of(&run).parts().collect()).unwrap_or_default();
+            judging.parts = brief
+                .scenario(attempt.repaired().unwrap_or(&first))
+                .map(|run| Names::of(&run).parts().collect())
+                .unwrap_or_default();
         }
         if judging.is_defended || matches!(judging.judged, GradingState::Verdict(..)) {
             judging.compare(&brief, attempt, results);
@@ -114,11 +116,11 @@ impl Judging {
     }
 
     /// Plans the data model, and rates it once it has been submitted.
-    fn review_model(&mut self, file: &Question, attempt: &Attempt, results: &Results) {
-        let Some((task, answer)) = file.data_model.as_ref().zip(attempt.data_model()) else { return };
+    fn review_model(&mut self, question: &Question, attempt: &Attempt, results: &Results) {
+        let Some((task, answer)) = question.data_model.as_ref().zip(attempt.data_model()) else { return };
         let mut model = ModelView::new(task, ModelReview::of(task, answer, &attempt.first_drawing()));
         if attempt.is_handed_in || attempt.phase == Phase::Verdict {
-            match attempt.model_skill(file, results) {
+            match attempt.model_skill(question, results) {
                 Ok(skill) => model.skill = skill,
                 Err(work) => self.pending.insert(0, work),
             }
@@ -127,16 +129,16 @@ impl Judging {
     }
 
     /// Follows the defence after its predictions: the question for durations, and then the deep dives.
-    fn defend(&mut self, file: &Question, attempt: &Attempt, results: &Results) {
+    fn defend(&mut self, question: &Question, attempt: &Attempt, results: &Results) {
         let GradingState::FollowUps(all) = &self.judged else { return };
         if all.iter().any(|one| !attempt.predictions.contains_key(&one.key)) {
             return;
         }
-        let (brief, first) = attempt.submitted(file, false);
-        if admitted(&brief, &first).is_ok() && self.ask_numbers(file, attempt, false, results) {
+        let (brief, first) = attempt.submitted(question, false);
+        if admitted(&brief, &first).is_ok() && self.ask_numbers(question, attempt, false, results) {
             return self.is_running = self.awaits_numbers;
         }
-        if file.is_architecture_first() && attempt.may_repair() {
+        if question.is_architecture_first() && attempt.may_repair() {
             let drawing = attempt.repaired().cloned().unwrap_or_else(|| attempt.with_named());
             match Exam::without_advice(&brief, &drawing, results) {
                 Ok(exam) => {
@@ -149,12 +151,13 @@ impl Judging {
                 }
             }
         }
-        for dive in &file.deep_dives {
-            let progress =
-                DiveProgress::of(file, dive, attempt, results).map_err(|work| self.pending.push(work)).ok();
+        for dive in &question.deep_dives {
+            let progress = DiveProgress::of(question, dive, attempt, results)
+                .map_err(|work| self.pending.push(work))
+                .ok();
             // The case runs while the candidate writes their answer.
             if let Some(case) = dive.case.as_ref().filter(|_| attempt.answers_to(dive).is_none()) {
-                self.pending.extend(case.run(file, &attempt.drawing_for(file, dive), results).err());
+                self.pending.extend(case.run(question, &attempt.drawing_for(question, dive), results).err());
             }
             let is_done = progress.as_ref().is_some_and(|progress| progress.is_done);
             self.is_running = progress.is_none();
@@ -169,13 +172,13 @@ impl Judging {
     /// Reviews a submitted design. Returns whether the interview has to wait, for runs or for durations.
     fn ask_numbers(
         &mut self,
-        file: &Question,
+        question: &Question,
         attempt: &Attempt,
         is_after_twist: bool,
         results: &Results,
     ) -> bool {
         let ((brief, drawing), named) =
-            (attempt.submitted(file, is_after_twist), attempt.named(is_after_twist));
+            (attempt.submitted(question, is_after_twist), attempt.named(is_after_twist));
         match Review::of(&brief, &drawing, &named.durations, results) {
             Ok(review) => self.numbers = Some(review).filter(|review| !review.numbers.is_empty()),
             Err(work) => {
@@ -186,41 +189,42 @@ impl Judging {
         self.awaits_numbers || self.numbers.is_some() && !named.is_closed
     }
 
-    fn conclude(&mut self, file: &Question, attempt: &Attempt, results: &Results) {
+    fn conclude(&mut self, question: &Question, attempt: &Attempt, results: &Results) {
         let progress = |is_after_twist: bool| {
-            let (brief, drawing) = attempt.submitted(file, is_after_twist);
+            let (brief, drawing) = attempt.submitted(question, is_after_twist);
             Progress::of(&brief, &drawing, results).unwrap_or_default()
         };
-        let exams =
-            Vec::from_iter([progress(false)].into_iter().chain(attempt.twist(file).map(|_| progress(true))));
+        let exams = Vec::from_iter(
+            [progress(false)].into_iter().chain(attempt.twist(question).map(|_| progress(true))),
+        );
         let named = attempt.named(true);
         let may_ask = exams.len() > 1 && attempt.cut_off_in.is_none() && !named.is_closed;
-        if may_ask && exams[1].pending.is_empty() && self.ask_numbers(file, attempt, true, results) {
+        if may_ask && exams[1].pending.is_empty() && self.ask_numbers(question, attempt, true, results) {
             // Before the first answer it is not known whether there is a question.
             if self.numbers.is_some() || !named.durations.is_empty() {
                 return self.judged = GradingState::LastNumbers;
             }
         }
         // The grade of a miss can still change, so only what is met is shown early.
-        let shows_misses = !file.is_architecture_first();
+        let shows_misses = !question.is_architecture_first();
         self.wait_for(exams, true, || {
-            let brief = Brief::new(file, None);
+            let brief = Brief::new(question, None);
             if may_ask {
-                let (brief, last) = attempt.submitted(file, true);
+                let (brief, last) = attempt.submitted(question, true);
                 Review::of(&brief, &last, &named.durations, results)?;
             }
             let comparison =
-                Comparison::of(&brief, &attempt.with_named(), &attempt.review(file, false, results)?);
-            Ok(GradingState::Verdict(Box::new(Assessment::of(file, attempt, results)?), comparison))
+                Comparison::of(&brief, &attempt.with_named(), &attempt.review(question, false, results)?);
+            Ok(GradingState::Verdict(Box::new(Assessment::of(question, attempt, results)?), comparison))
         });
         if let GradingState::Waiting { findings, .. } = &mut self.judged {
             findings.retain(|point| shows_misses || point.grade == Grade::Right);
         }
         if matches!(self.judged, GradingState::Verdict(..)) {
-            self.dives = file
+            self.dives = question
                 .deep_dives
                 .iter()
-                .map(|dive| DiveProgress::of(file, dive, attempt, results).ok())
+                .map(|dive| DiveProgress::of(question, dive, attempt, results).ok())
                 .collect();
         }
     }

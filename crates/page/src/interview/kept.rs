@@ -1,26 +1,19 @@
-//! Saves the latest interview for each question in local storage, falling back to this tab's memory.
+//! Saves the latest interview for each question.
 //!
 //! The clock has its own entry. A tab sees another tab's writes late, so a tick that rewrote the whole
 //! interview could undo an edit just made there.
 
+use crate::storage::{self, keys, read_text as stored};
 use faultline_engine::random::bytes_hash;
 use faultline_interview::attempt::Attempt;
-use std::cell::RefCell;
-use std::collections::BTreeMap;
-use web_sys::Storage;
-
-thread_local! {
-    /// Interviews (JSON) that local storage refused, by question name.
-    static REFUSED: RefCell<BTreeMap<String, String>> = const { RefCell::new(BTreeMap::new()) };
-}
 
 /// Returns the storage key of a question's interview.
-pub fn key(question: &str) -> String {
-    format!("faultline-interview-{question}")
+fn key(question: &str) -> String {
+    format!("{}{question}", keys::INTERVIEW)
 }
 
 fn clock_key(question: &str) -> String {
-    format!("faultline-clock-{question}")
+    format!("{}{question}", keys::CLOCK)
 }
 
 /// Returns the prefix of the stored elapsed time: a hash that ties that time to one saved state of the
@@ -29,13 +22,8 @@ fn stamp(json: &str) -> String {
     format!("{:x} ", bytes_hash(json.as_bytes()))
 }
 
-fn stored(key: &str) -> Option<String> {
-    storage()?.get_item(key).ok()?
-}
-
 pub fn read(question: &str) -> Option<Attempt> {
-    let refused = REFUSED.with_borrow(|refused| refused.get(question).cloned());
-    let json = refused.or_else(|| stored(&key(question)))?;
+    let json = stored(&key(question))?;
     let mut attempt = Attempt::from_json(&json).ok()?;
     let clock = stored(&clock_key(question)).unwrap_or_default();
     let ticked = clock.strip_prefix(&stamp(&json)).and_then(|seconds| seconds.parse().ok());
@@ -56,24 +44,11 @@ fn keep_clock(attempt: &Attempt) -> bool {
     kept.seconds[phase] = *spent;
     let clock = format!("{}{spent}", stamp(&json));
     kept == *attempt
-        && storage().is_some_and(|storage| storage.set_item(&clock_key(&attempt.question), &clock).is_ok())
+        && !storage::with(|store| store.is_refused(&key(&attempt.question)))
+        && storage::write_text(&clock_key(&attempt.question), &clock)
 }
 
 /// Saves an interview. Returns `false` if it is only in memory, and will be lost with this tab.
 pub fn keep(attempt: &Attempt) -> bool {
-    let json = attempt.to_json();
-    let is_kept = keep_clock(attempt)
-        || storage().is_some_and(|storage| storage.set_item(&key(&attempt.question), &json).is_ok());
-    REFUSED.with_borrow_mut(|refused| {
-        if is_kept {
-            refused.remove(&attempt.question)
-        } else {
-            refused.insert(attempt.question.clone(), json)
-        }
-    });
-    is_kept
-}
-
-fn storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
+    keep_clock(attempt) || storage::write_text(&key(&attempt.question), &attempt.to_json())
 }

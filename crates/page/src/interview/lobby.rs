@@ -10,8 +10,7 @@ use crate::shared::Shared;
 use crate::{site, walkthrough};
 use faultline_interview::attempt::{Attempt, SHARED};
 use faultline_interview::phase::Phase;
-use faultline_interview::question::Question;
-use faultline_interview::question::{Level, former_file, is_guided};
+use faultline_interview::question::{Level, Question, former_file, is_guided};
 use faultline_scenario::parse::read_file;
 use faultline_texts::{text, with_readable_error};
 use serde::Deserialize;
@@ -190,6 +189,7 @@ fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
             <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }{ " " }<a href="#/walkthrough">{ text!("interview.walkthroughs") }</a></p>{ crate::language::english_note() }</div>
             { crate::practise::interview_plans() }
             { for groups.map(group) }
+            { crate::progress_file::controls() }
         </main>
     }
 }

@@ -8,6 +8,7 @@ use super::judging::{GradingState, Judging};
 use super::kept;
 use crate::app::Message;
 use crate::board::Boards;
+use crate::player::now_ms;
 use crate::route;
 use crate::running::Running;
 use crate::shared::Shared;
@@ -302,6 +303,7 @@ impl Room {
                 (self.begins_anew, self.ticked_ms) = (false, now_ms());
                 self.typed.clear();
                 self.chosen.clear();
+                crate::typed_text::forget_page();
                 RESULTS.take();
             }
             (Act::Anew(begins_anew), _) => (self.begins_anew, self.has_moved) = (begins_anew, true),
@@ -330,6 +332,9 @@ impl Room {
             (Act::Name, _) => self.refusal = self.name_durations().err(),
             (Act::CloseNumbers, Some(attempt)) => {
                 attempt.close_numbers();
+                self.typed
+                    .keys()
+                    .for_each(|setting| crate::typed_text::forget(&format!("duration-{setting}")));
                 (self.refusal, self.typed) = (None, BTreeMap::new());
                 self.has_moved = attempt.phase == Phase::Verdict;
             }
@@ -501,8 +506,4 @@ fn change_traffic(
 
 fn json_of(scenario: &faultline_scenario::Scenario) -> String {
     serde_json::to_string(scenario).expect("a scenario is JSON")
-}
-
-fn now_ms() -> f64 {
-    web_sys::window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
 }

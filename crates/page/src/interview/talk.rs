@@ -1,6 +1,7 @@
 //! The conversation with the interviewer, and the notes taken from it.
 
 use super::room::{Act, Room};
+use crate::typed_text::{self, KeepTyped};
 use faultline_interview::attempt::{Attempt, Exchange, REASON_CHARS_MAX};
 use faultline_interview::brief::Brief;
 use faultline_interview::question::Requirement;
@@ -8,6 +9,9 @@ use faultline_interview::topic_matcher::TYPED_CHARS_MAX;
 use faultline_texts::text;
 use web_sys::{HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
+
+/// The name of the field for the candidate's questions.
+const QUESTION: &str = "question";
 
 /// Renders one of the interviewer's lines as a speech bubble.
 pub fn says(words: impl Into<AttrValue>) -> Html {
@@ -21,7 +25,7 @@ pub fn candidate_says(words: &str) -> Html {
 }
 
 impl Room {
-    /// Renders a field for an answer in the candidate's own words. `key` tells it from the form before it.
+    /// Renders a field for an answer in the candidate's own words. `key` is unique within the interview.
     pub fn answer_form(
         &self,
         key: &str,
@@ -29,12 +33,16 @@ impl Room {
         give: impl Fn(String) -> Act + 'static,
     ) -> Html {
         let (field, act) = (self.field.clone(), self.act.clone());
+        let name = key.to_string();
         let onclick = move |_| {
+            typed_text::forget(&name);
             act.emit(give(field.cast::<HtmlTextAreaElement>().map(|field| field.value()).unwrap_or_default()))
         };
         html! {
             <div key={key} class="box">
-                <textarea ref={self.field.clone()} rows="3" maxlength={REASON_CHARS_MAX.to_string()} aria-label={text!("instead.answer")} />
+                <KeepTyped name={key.to_string()}>
+                    <textarea ref={self.field.clone()} rows="3" maxlength={REASON_CHARS_MAX.to_string()} aria-label={text!("instead.answer")} />
+                </KeepTyped>
                 <div><button {onclick}>{ button }</button></div>
             </div>
         }
@@ -48,14 +56,17 @@ impl Room {
             if let Some(field) = field.cast::<HtmlInputElement>() {
                 act.emit(Act::Ask(field.value()));
                 field.set_value("");
+                typed_text::forget(QUESTION);
             }
         };
         html! {
             <>
                 { self.exchanges(attempt, last) }
                 <form class="asking" {onsubmit}>
-                    <input ref={self.field.clone()} type="text" autocomplete="off" maxlength={TYPED_CHARS_MAX.to_string()}
-                        aria-label={text!("room.your-question")} placeholder={text!("room.type-here")} />
+                    <KeepTyped name={QUESTION}>
+                        <input ref={self.field.clone()} type="text" autocomplete="off" maxlength={TYPED_CHARS_MAX.to_string()}
+                            aria-label={text!("room.your-question")} placeholder={text!("room.type-here")} />
+                    </KeepTyped>
                     <button type="submit">{ text!("room.ask") }</button>
                 </form>
             </>

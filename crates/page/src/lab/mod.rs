@@ -19,7 +19,7 @@ mod task;
 mod view;
 mod work;
 
-pub use work::{LabWork, WORK};
+pub use work::LabWork;
 
 use crate::icon::icon;
 use crate::learn::{Entry, duration, read_index};

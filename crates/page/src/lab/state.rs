@@ -233,13 +233,19 @@ impl StepPage {
         self.runner.checking().is_some() || self.awaited_ns.is_some()
     }
 
-    /// Changes the work as it is stored now, since another tab may have changed the lab's other programs.
+    /// Changes and saves the work, and takes over what other tabs have saved.
     fn change_work(&mut self, change: impl FnOnce(&mut LabWork, &Step)) {
-        let (mut work, step) = (LabWork::of(&self.lab.name), self.step());
+        let (mut work, step) = (self.work.clone(), self.step());
         change(&mut work, step);
-        work.is_done = self.lab.file.steps.iter().all(|step| work.passed.contains_key(&step.id));
-        self.is_kept = work.keep(&self.lab.name);
-        self.work = work;
+        let elsewhere = LabWork::of(&self.lab.name).passed;
+        work.is_done = self
+            .lab
+            .file
+            .steps
+            .iter()
+            .all(|step| work.passed.contains_key(&step.id) || elsewhere.contains_key(&step.id));
+        self.is_kept = work.keep(&self.work, &self.lab.name);
+        self.work = LabWork::of(&self.lab.name);
     }
 
     fn edit(&mut self, source: String) {

@@ -1,19 +1,10 @@
 //! A student's programs and results in one lab, as the browser keeps them.
 
-use crate::storage;
+use crate::storage::{self, keys::LAB};
 use faultline_engine::random::bytes_hash;
 use faultline_learn::lab::{Programs, Step};
 use serde::{Deserialize, Serialize};
-use std::cell::RefCell;
 use std::collections::BTreeMap;
-
-/// Prefix of the storage key of a lab's work. The lab's name follows.
-pub const WORK: &str = "faultline-lab-";
-
-thread_local! {
-    /// The work that storage has refused, by lab. It lasts until the page is closed.
-    static UNSAVED: RefCell<BTreeMap<String, LabWork>> = const { RefCell::new(BTreeMap::new()) };
-}
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
@@ -30,16 +21,12 @@ pub fn fingerprint(source: &str) -> u32 {
 
 impl LabWork {
     pub fn of(lab: &str) -> LabWork {
-        let unsaved = UNSAVED.with_borrow(|unsaved| unsaved.get(lab).cloned());
-        unsaved.or_else(|| storage::read(&format!("{WORK}{lab}"))).unwrap_or_default()
+        storage::read(&format!("{LAB}{lab}")).unwrap_or_default()
     }
 
-    /// Returns `false` if storage refuses.
-    pub fn keep(&self, lab: &str) -> bool {
-        let is_kept = storage::write(&format!("{WORK}{lab}"), self);
-        UNSAVED.with_borrow_mut(|all| {
-            if is_kept { all.remove(lab) } else { all.insert(lab.to_string(), self.clone()) }
-        });
+    /// Saves what has changed since `base` was read. Returns `false` if storage refuses.
+    pub fn keep(&self, base: &LabWork, lab: &str) -> bool {
+        let is_kept = storage::save(&format!("{LAB}{lab}"), base, self);
         crate::plan::report_progress();
         is_kept
     }

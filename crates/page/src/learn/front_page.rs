@@ -6,7 +6,7 @@ use super::state::{Learn, Message, TITLE};
 use crate::exercise;
 use crate::icon::icon;
 use crate::markup::render_around;
-use crate::progress_file::ProgressFile;
+use crate::progress_file;
 use faultline_learn::listing::{Entry, chapters};
 use faultline_learn::outline;
 use faultline_learn::plan::duration;
@@ -79,7 +79,7 @@ impl Learn {
                     <li><a href="#/learn/glossary">{ text!("learn.glossary") }</a></li>
                 </ul>
                 if has_progress { { self.kept() } }
-                <ProgressFile is_begun={has_progress} />
+                { progress_file::controls() }
             </aside>
         }
     }

@@ -6,6 +6,7 @@ use super::replay::{Replayed, hand_in_of};
 use super::state::Message;
 use crate::download::download;
 use crate::plan::OpenPlan;
+use crate::typed_text::{self, KeepTyped};
 use faultline_learn::hand_in::STUDENT_CHARS_MAX;
 use faultline_learn::task::Task;
 use faultline_texts::text;
@@ -21,11 +22,11 @@ pub struct HandingIn {
     saving: Saving,
 }
 
-enum Saving {
+pub enum Saving<Task = String> {
     Nothing,
     Running,
-    /// The submission was saved. Holds the ids of the tasks that the submitted runs fail to solve.
-    Saved(Vec<String>),
+    /// The submission was saved. Holds the tasks that the submitted runs fail to solve.
+    Saved(Vec<Task>),
     Failed(String),
 }
 
@@ -49,6 +50,7 @@ impl Open {
             return;
         }
         progress::keep_student(&student, &id);
+        ["student", "student-id"].into_iter().for_each(typed_text::forget);
         self.progress.first_saved_as.get_or_insert_with(|| student.clone());
         self.keep();
         self.hand_in.saving = Saving::Running;
@@ -110,11 +112,15 @@ pub fn hand_in(open: &Open, send: &Callback<Message>) -> Html {
             <form {onsubmit}>
                 <label>
                     <span>{ text!("learn.name") }</span>
-                    <input type="text" autocomplete="name" maxlength={STUDENT_CHARS_MAX.to_string()} value={student.clone()} readonly={is_running} {oninput} />
+                    <KeepTyped name="student">
+                        <input type="text" autocomplete="name" maxlength={STUDENT_CHARS_MAX.to_string()} value={student.clone()} readonly={is_running} {oninput} />
+                    </KeepTyped>
                 </label>
                 <label>
                     <span>{ text!("learn.student_id") }</span>
-                    <input type="text" autocapitalize="off" spellcheck="false" maxlength={STUDENT_CHARS_MAX.to_string()} value={student_id.clone()} oninput={on_id} />
+                    <KeepTyped name="student-id">
+                        <input type="text" autocapitalize="off" spellcheck="false" maxlength={STUDENT_CHARS_MAX.to_string()} value={student_id.clone()} oninput={on_id} />
+                    </KeepTyped>
                 </label>
                 <button class="primary" type="submit" disabled={is_running}>{ text!("learn.save") }</button>
             </form>

@@ -19,7 +19,7 @@ use crate::later::later;
 use crate::markup::render;
 use crate::plan::OpenPlan;
 use crate::presenter;
-use crate::progress_file::ProgressFile;
+use crate::progress_file;
 use faultline_exercise::Kind;
 use faultline_learn::claim::{Claim, ClaimResult};
 use faultline_learn::lesson::{Block, Example, Lesson, LiveFigure as Written};
@@ -220,7 +220,7 @@ impl Learn {
                         } else if progress.is_begun() {
                             <button class="plain" onclick={self.send.reform(|_| Message::AskToForget(true))}>{ text!("learn.begin_anew") }</button>
                         }
-                        if open.is_kept { <ProgressFile is_begun={progress.is_begun()} /> }
+                        if open.is_kept { { progress_file::controls_if_begun(progress.is_begun()) } }
                     </section>
                 }
                 if !open.cards.is_empty() {

@@ -13,7 +13,7 @@ mod formula;
 pub mod framed;
 mod front_page;
 mod glossary;
-mod hand_in;
+pub mod hand_in;
 mod lesson;
 mod open;
 mod prediction;
@@ -25,7 +25,7 @@ mod sheet;
 mod state;
 mod submission_view;
 mod task;
-mod words;
+pub mod words;
 
 use super::later::later;
 use super::teach::{self, TeachPage};

@@ -25,6 +25,8 @@ pub struct Open {
     /// The lesson's figures, in order.
     pub figures: Vec<FigureState>,
     pub progress: Progress,
+    /// The stored progress as this tab read it last.
+    stored: Progress,
     /// Whether the progress could be saved in the browser.
     pub is_kept: bool,
     /// The input for predictions that are not submitted yet, by prediction id.
@@ -85,6 +87,7 @@ impl Open {
             name: name.to_string(),
             figures: lesson.figures().enumerate().map(live).collect(),
             progress,
+            stored: Progress::of(name),
             is_kept: true,
             drafts: BTreeMap::new(),
             cards: Rc::default(),
@@ -230,8 +233,11 @@ impl Open {
         }
     }
 
+    /// Saves the progress, and takes over what other tabs have saved.
     pub fn keep(&mut self) {
-        self.is_kept = self.progress.keep(&self.name);
+        self.is_kept = self.progress.keep(&self.stored, &self.name);
+        (self.stored, self.progress) =
+            (Progress::of(&self.name), Progress::in_lesson(&self.name, &self.lesson));
     }
 
     /// Sets the seed of every figure, and discards their runs.

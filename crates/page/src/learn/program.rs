@@ -1,8 +1,8 @@
 //! A lesson's figure that runs a program. The reader steps through its runs, loses or delays messages, and edits the source.
 
 use crate::icon::icon;
+use crate::lab::editor;
 use crate::lab::runner::{Heard, News, Runner};
-use crate::lab::{WORK, editor};
 use crate::view::View;
 use crate::{instance, site, storage};
 use faultline_lab_model::figure::{Fault, Run, Setup};
@@ -41,7 +41,7 @@ impl View for Program {
 
 /// Returns the storage key of the reader's version of a program.
 fn storage_key(figure: &ProgramFigure) -> String {
-    format!("{WORK}figure:{:08x}", stamp(&figure.source))
+    format!("{}{:08x}", storage::keys::FIGURE_PROGRAM, stamp(&figure.source))
 }
 
 enum Act {
@@ -230,8 +230,9 @@ impl Player {
 
     fn keep(&mut self, source: String) {
         let key = storage_key(&self.figure);
-        self.is_kept = source == self.figure.source || storage::write_text(&key, &source);
-        if source == self.figure.source {
+        let base = Some(self.source.as_str()).filter(|base| *base != self.figure.source);
+        self.is_kept = storage::with(|store| store.save(&key, base, &source)) || source == self.figure.source;
+        if storage::read_text(&key).as_ref() == Some(&self.figure.source) {
             storage::remove(&key);
         }
         self.source = source;

@@ -3,7 +3,10 @@
 //! Each lesson has its own entry, so that it can be inspected and deleted separately. An unreadable entry
 //! counts as missing.
 
-use crate::{exercise, plan, storage};
+use crate::storage::{
+    self,
+    keys::{self, LAST_LESSON, LESSON, STUDENT, STUDENT_ID},
+};
 use faultline_learn::attempts::Attempts;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::prediction::{Ask, Predicted, Prediction};
@@ -11,19 +14,11 @@ use faultline_learn::score::Score;
 use faultline_learn::task::{Attempt, Task};
 use faultline_scenario::script::Step;
 use faultline_session::command::LoggedCommand;
+use faultline_storage::OtherVersion;
 use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeMap;
-
-/// Prefix of the storage key of a lesson's progress. The lesson's name follows.
-const LESSON: &str = "faultline-lesson-";
-/// Storage key of the student's name for submissions.
-const STUDENT: &str = "faultline-student";
-/// Storage key of the student number or e-mail address for submissions.
-const STUDENT_ID: &str = "faultline-student-id";
-/// Storage key of the name of the last opened lesson.
-const LAST_LESSON: &str = "faultline-last-lesson";
 
 /// A reader's progress in one lesson.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -133,9 +128,9 @@ impl Progress {
         progress
     }
 
-    /// Saves the progress. Returns `false` if storage is unavailable or the entry is too large.
-    pub fn keep(&self, lesson: &str) -> bool {
-        storage::write(&format!("{LESSON}{lesson}"), self)
+    /// Saves what has changed since `base` was read. Returns `false` if storage refuses.
+    pub fn keep(&self, base: &Progress, lesson: &str) -> bool {
+        storage::save(&format!("{LESSON}{lesson}"), base, self)
     }
 
     /// Returns the number of graded predictions, solved tasks and answered questions.
@@ -217,18 +212,28 @@ impl Progress {
 /// Deletes a lesson's stored progress.
 pub fn forget(lesson: &str) {
     storage::remove(&format!("{LESSON}{lesson}"));
+    crate::typed_text::forget_page();
 }
 
 /// Deletes the progress in all lessons, plans and exercises, and the student's name.
 pub fn forget_all() {
+    let of_lessons = |(_, other): &(String, OtherVersion)| {
+        [LESSON, keys::PLAN, keys::LAB].iter().any(|kind| other.key.starts_with(kind))
+    };
+    storage::with(|store| store.other_versions())
+        .into_iter()
+        .filter(of_lessons)
+        .for_each(|(key, _)| storage::remove(&key));
     storage::remove_all(&[
         LESSON,
         LAST_LESSON,
         STUDENT,
-        exercise::LOG,
-        plan::PROGRESS,
-        plan::FOLLOWING,
-        crate::lab::WORK,
+        keys::EXERCISES,
+        keys::PLAN,
+        keys::FOLLOWING,
+        keys::LAB,
+        keys::TYPED,
+        keys::TALLY,
     ]);
 }
 

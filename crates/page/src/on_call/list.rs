@@ -1,6 +1,7 @@
 //! The incidents to choose from, as `static/incidents/index.json` lists them.
 
 use crate::icon::icon;
+use crate::storage::{self, keys::SOLVED_INCIDENT};
 use faultline_scenario::parse::read_file;
 use faultline_texts::text;
 use serde::Deserialize;
@@ -26,7 +27,13 @@ pub fn address(name: &str, seed: u32) -> String {
 pub fn view(listed: &[Listed], seed: u32) -> Html {
     let card = |incident: &Listed| {
         html! {
-            <li lang="en"><a href={address(&incident.name, seed)}><h2>{ incident.title.clone() }</h2><p>{ incident.about.clone() }</p></a></li>
+            <li><a href={address(&incident.name, seed)}>
+                <h2 lang="en">{ incident.title.clone() }</h2>
+                <p lang="en">{ incident.about.clone() }</p>
+                if storage::read_text(&format!("{SOLVED_INCIDENT}{}", incident.name)).is_some() {
+                    <p class="oc-solved">{ icon("ok") }{ text!("on_call.was-solved") }</p>
+                }
+            </a></li>
         }
     };
     // The seed's remainder picks the fault model, so use other digits to pick the incident.

@@ -3,6 +3,10 @@
 use super::desk::Desk;
 use super::list::{self, Listed};
 use crate::gallery::{is_name, set_title};
+use crate::storage::{
+    self,
+    keys::{INCIDENT, SOLVED_INCIDENT},
+};
 use crate::worker_task::WorkerTask;
 use crate::{app, route, site};
 use faultline_engine::random::bytes_hash;
@@ -12,7 +16,6 @@ use faultline_on_call::difficulty::Difficulty;
 use faultline_on_call::harm::Harm;
 use faultline_on_call::monitoring::Look;
 use faultline_on_call::shift::{GradedDiagnosis, PlayerAction, Shift};
-use faultline_scenario::document::{parse_tree, read};
 use faultline_session::protocol::FromWorker;
 use faultline_session::question::{Answer, Question};
 use faultline_texts::text;
@@ -45,8 +48,10 @@ pub enum Message {
 }
 
 /// The player's actions and answers in one incident.
-#[derive(Default, serde::Serialize, serde::Deserialize)]
+#[derive(Clone, Default, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct Play {
+    /// A hash of the case. Another release may draw another case from the same seed.
+    case: String,
     pub shift: Shift,
     pub shown: Option<Look>,
     pub pointed: Option<usize>,
@@ -68,9 +73,6 @@ pub struct OnCall {
     case: Option<Box<Case>>,
     difficulty: Option<Difficulty>,
     failure: Option<String>,
-    /// The session storage key of the player's progress, which survives a reload or a visit to the run. It
-    /// contains a hash of the whole case.
-    entry: String,
     play: Play,
     /// The newest section's heading, which takes the focus from the removed button.
     news: NodeRef,
@@ -116,6 +118,7 @@ impl Component for OnCall {
     }
 
     fn update(&mut self, context: &Context<Self>, message: Message) -> bool {
+        let base = self.play.clone();
         let play = &mut self.play;
         match message {
             Message::Read(path, _) if path != context.props().path => return false,
@@ -135,15 +138,20 @@ impl Component for OnCall {
             Message::Harm(harm) => play.harm = Some(harm),
             Message::Diagnose => {
                 play.verdict = self.case.as_ref().and_then(|case| play.judged(case));
+                if play.verdict.as_ref().map(GradedDiagnosis::score).is_some_and(|(right, all)| right == all)
+                {
+                    storage::write_text(&format!("{SOLVED_INCIDENT}{}", self.name), "solved");
+                }
                 self.has_news = true;
             }
             Message::Tell => (play.is_told, self.has_news) = (true, true),
         }
-        if let (Some(storage), Some(_), Ok(play)) =
-            (site::session_storage(), &self.case, serde_json::to_string(&self.play))
-        {
-            // If storage is full, a reload restarts the incident.
-            let _ = storage.set_item(&self.entry, &play);
+        if self.play.case == base.case && self.play != base {
+            let key = self.storage_key();
+            if storage::read::<Play>(&key).is_some_and(|stored| stored.case != base.case) {
+                storage::remove(&key);
+            }
+            storage::save(&key, &base, &self.play);
         }
         true
     }
@@ -190,6 +198,10 @@ impl Component for OnCall {
 }
 
 impl OnCall {
+    fn storage_key(&self) -> String {
+        format!("{INCIDENT}{}/{}", self.name, self.seed)
+    }
+
     fn open(&mut self, context: &Context<Self>, text: String) -> Result<(), String> {
         if self.name.is_empty() {
             self.listed = list::parse(&text)?;
@@ -204,10 +216,11 @@ impl OnCall {
         match postcard::from_bytes(&drawn).unwrap_or_else(|error| Drawn::Failed(error.to_string())) {
             Drawn::Case(case) => {
                 set_title(&case.title);
-                self.entry = format!("faultline-night-{:016x}", bytes_hash(&drawn));
-                let kept = site::session_storage()
-                    .and_then(|storage| read(&parse_tree(&storage.get_item(&self.entry).ok()??).ok()?).ok());
+                let hash = format!("{:016x}", bytes_hash(&drawn));
+                let kept = storage::read(&self.storage_key())
+                    .filter(|play: &Play| play.case == hash && play.causes.len() == case.hidden.len());
                 self.play = kept.unwrap_or_else(|| Play {
+                    case: hash,
                     causes: vec![(None, None); case.hidden.len()],
                     ..Play::default()
                 });

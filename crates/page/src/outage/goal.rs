@@ -1,54 +1,68 @@
-//! Says whether a design meets an outage's goal, which is the scenario's `checks`.
+//! Says whether the designs that are shown meet an outage's goal, and stores the one that does.
 //!
 //! Another worker runs the scenario to its end after each edit, so that the user need not wait for the playback.
 
+use super::Outage;
 use crate::icon::icon;
+use crate::shared::Shared;
+use crate::storage;
 use crate::worker_task::WorkerTask;
+use faultline_challenge::outage::{Outcome, judge};
+use faultline_scenario as scenario;
 use faultline_scenario::document::parse_tree;
-use faultline_texts::{name, text};
+use faultline_texts::text;
 use serde_json::Value;
 use yew::prelude::*;
 
 #[derive(Properties, PartialEq)]
 pub struct Props {
-    /// The scenario to judge, as JSON. It has one design.
-    pub scenario: String,
+    pub outage: Shared<Outage>,
+    /// The scenario that is shown.
+    pub scenario: Value,
+    /// Whether it has only the user's own design.
+    pub is_own: bool,
 }
 
 #[component]
 pub fn Goal(props: &Props) -> Html {
-    let outcome = use_state(|| None::<Result<String, String>>);
+    let judged = use_state(|| None::<Result<Vec<(Outcome, String)>, String>>);
     use_effect_with(props.scenario.clone(), {
-        let outcome = outcome.setter();
-        move |scenario| {
-            outcome.set(None);
-            let task =
-                WorkerTask::report(scenario.clone(), Callback::from(move |result| outcome.set(Some(result))));
+        let (judged, outage, is_own) = (judged.setter(), props.outage.clone(), props.is_own);
+        move |shown| {
+            judged.set(None);
+            let (shown, checked) = (shown.to_string(), outage.with_checks(shown));
+            let on_done = move |outcome: Result<String, String>| {
+                let all = outcome.and_then(|json| judge_all(&outage, &shown, &json));
+                if is_own && matches!(all.as_deref(), Ok([(Outcome::Met, _)])) {
+                    storage::write_text(&outage.storage_key(), &shown);
+                }
+                judged.set(Some(all));
+            };
+            let task = WorkerTask::report(checked, on_done.into());
             move || drop(task)
         }
     });
-    let content = match &*outcome {
+    let verdict = |(outcome, said): &(Outcome, String)| {
+        let sign = match outcome {
+            Outcome::Met => "ok",
+            Outcome::Missed => "bad",
+            Outcome::Undecided => "warning",
+        };
+        html! { <p class={format!("is-{sign}")}>{ icon(sign) }{ said.clone() }</p> }
+    };
+    let content = match &*judged {
         None => html! { <p>{ text!("outage.goal.checking") }</p> },
         Some(Err(why)) => html! { <p class="refusal">{ why.clone() }</p> },
-        Some(Ok(json)) => verdict(&parse_tree(json).unwrap_or_default()["report"]),
+        Some(Ok(all)) => all.iter().map(verdict).collect(),
     };
     html! { <div class="goal" role="status">{ content }</div> }
 }
 
-fn verdict(report: &Value) -> Html {
-    let design = name(report["clusters"][0]["name"].as_str().unwrap_or_default());
-    let all = |list: &str| report[list].as_array().into_iter().flatten();
-    let (sign, said) = if let Some(check) = all("checks").find(|check| check["verdict"] == "broken") {
-        let answered = check["found"].as_f64().filter(|_| check["check"] == "answered");
-        let with_figure =
-            answered.map(|share| text!("outage.goal.missed-by", design, found = share.floor() as u32));
-        ("bad", with_figure.unwrap_or_else(|| text!("outage.goal.missed", design)))
-    } else if all("faults").any(|fault| fault["has_target"] == false) {
-        ("warning", text!("outage.goal.no-target", design))
-    } else if all("checks").next().is_some() && all("checks").all(|check| check["verdict"] == "kept") {
-        ("ok", text!("outage.goal.met", design))
-    } else {
-        ("warning", text!("outage.goal.undecided", design))
-    };
-    html! { <p class={format!("is-{sign}")}>{ icon(sign) }{ said }</p> }
+fn judge_all(outage: &Outage, shown: &str, outcome: &str) -> Result<Vec<(Outcome, String)>, String> {
+    let parse = |json: &str| scenario::parse(json).map_err(|error| error.to_string());
+    let (original, shown) = (parse(&outage.scenario.to_string())?, parse(shown)?);
+    let report = &parse_tree(outcome).unwrap_or_default()["report"];
+    Ok((0..shown.clusters.len())
+        .map(|cluster| judge(&outage.story, &original, &shown, report, cluster))
+        .collect())
 }

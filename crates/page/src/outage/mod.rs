@@ -8,10 +8,11 @@ mod goal;
 
 use crate::app::Message;
 use crate::board::Boards;
+use crate::icon::icon;
 use crate::running::Running;
 use crate::shared::Shared;
 use crate::view::View;
-use crate::{gallery, in_later_part, site};
+use crate::{gallery, in_later_part, site, storage};
 use faultline_scenario::document::parse_tree;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
@@ -101,7 +102,7 @@ enum Step {
     Compare,
 }
 
-struct Outage {
+pub struct Outage {
     story: Value,
     /// The bundled scenario, with all its designs.
     scenario: Value,
@@ -145,18 +146,16 @@ impl Outage {
         Some(scenario.to_string())
     }
 
-    /// Returns the scenario by which the goal is judged: a design and the user's requests, under the outage's own load
-    /// and faults. The story can supply its `checks`, because they would change a released scenario's exit code.
-    fn with_goal(&self, design: &Value, own: &Value) -> String {
-        let mut scenario = self.scenario.clone();
-        scenario["clusters"] = vec![design.clone()].into();
-        if let Some(requests) = own["workload"].get("requests") {
-            scenario["workload"]["requests"] = requests.clone();
-        }
-        if let Some(checks) = self.story.get("checks") {
-            scenario["checks"] = checks.clone();
-        }
+    /// Returns a scenario with the checks of the goal. The story has them where they would change the exit code of `faultline run`.
+    fn with_checks(&self, shown: &Value) -> String {
+        let mut scenario = shown.clone();
+        scenario["checks"] = self.story.get("checks").unwrap_or(&self.scenario["checks"]).clone();
         scenario.to_string()
+    }
+
+    /// Returns the storage key of the scenario with which the user has prevented the outage.
+    fn storage_key(&self) -> String {
+        format!("{}{}", storage::keys::OUTAGE, self.text("name"))
     }
 
     fn text(&self, field: &str) -> String {
@@ -181,12 +180,12 @@ impl Outage {
 
 #[component]
 fn Panel(props: &OutagePanel) -> Html {
-    let loaded = use_state(|| None::<Rc<Outage>>);
+    let loaded = use_state(|| None::<Shared<Outage>>);
     use_effect_with(props.name.clone(), {
         let loaded = loaded.clone();
         move |name| {
             let name = name.clone();
-            yew::platform::spawn_local(async move { loaded.set(Outage::read(&name).await.map(Rc::new)) });
+            yew::platform::spawn_local(async move { loaded.set(Outage::read(&name).await.map(Shared::new)) });
         }
     });
     let scenario = use_memo(Rc::clone(&props.running.text), |text| parse_tree(text).unwrap_or_default());
@@ -194,14 +193,17 @@ fn Panel(props: &OutagePanel) -> Html {
         return html! { if !props.question.is_empty() { <p class="about">{ props.question.clone() }</p> } };
     };
     let step = outage.step(designs);
+    let send = props.send.clone();
+    let show = Callback::from(move |scenario: Option<String>| {
+        let Some(scenario) = scenario else { return };
+        send.emit(Message::Send(ToWorker::Redesign { scenario }));
+        send.emit(Message::ShowBoards(Boards { are_beside: true, ..Boards::one(Some(0), None) }));
+    });
     let onclick = {
-        let (outage, scenario, send) = (Rc::clone(outage), Rc::clone(&scenario), props.send.clone());
-        move |_| {
-            let Some(scenario) = outage.advance(step, (*scenario).clone()) else { return };
-            send.emit(Message::Send(ToWorker::Redesign { scenario }));
-            send.emit(Message::ShowBoards(Boards { are_beside: true, ..Boards::one(Some(0), None) }));
-        }
+        let (outage, scenario) = (outage.clone(), Rc::clone(&scenario));
+        show.reform(move |_| outage.advance(step, (*scenario).clone()))
     };
+    let prevented = storage::read_text(&outage.storage_key()).filter(|_| step == Step::Watch);
     let (said, next) = match step {
         Step::Watch => (props.question.clone(), Some(text!("outage.prevent"))),
         Step::Prevent => (outage.text("task"), Some(text!("outage.compare"))),
@@ -210,7 +212,11 @@ fn Panel(props: &OutagePanel) -> Html {
     html! {
         <section class={classes!("outage", (step == Step::Watch).then_some("watching"))} aria-label={text!("outage.title")}>
             <p aria-live="polite">{ said }</p>
-            if step != Step::Watch { { for designs.iter().map(|design| html! { <goal::Goal scenario={outage.with_goal(design, &scenario)} /> }) } }
+            if step != Step::Watch { <goal::Goal outage={outage.clone()} scenario={(*scenario).clone()} is_own={step == Step::Prevent} /> }
+            if prevented.is_some() {
+                <div class="goal"><p class="is-ok">{ icon("ok") }{ text!("outage.prevented") }</p></div>
+                <button onclick={show.reform(move |_| prevented.clone())}>{ text!("outage.open-own") }</button>
+            }
             { outage.story_view() }
             if let Some(next) = next {
                 <button class="primary" {onclick} disabled={props.running.has_draft()}>{ next }</button>

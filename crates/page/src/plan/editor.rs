@@ -3,9 +3,11 @@
 use super::catalogue::Catalogue;
 use super::share::Share;
 use super::{OpenPlan, own, to_plans};
+use crate::dropdown::dropdown;
 use crate::exercise::level_name;
 use crate::icon::icon;
 use crate::learn::{Entry, chapters, duration};
+use crate::storage::keys::DRAFT_PLAN;
 use crate::study::{Head, use_loaded, waiting};
 use crate::{gallery, route, storage};
 use faultline_exercise::{Kind, Level};
@@ -13,11 +15,9 @@ use faultline_learn::plan::draft::{Draft, Edit, ItemPosition};
 use faultline_learn::plan::{ABOUT_CHARS_MAX, COUNT_MAX, EXAM_MAX, Item, Section, TITLE_CHARS_MAX, Work};
 use faultline_texts::text;
 use std::rc::Rc;
-use web_sys::{HtmlElement, HtmlInputElement, HtmlSelectElement, HtmlTextAreaElement};
+use web_sys::{HtmlElement, HtmlInputElement, HtmlTextAreaElement};
 use yew::prelude::*;
 
-/// Storage key of the most recently edited plan.
-const DRAFT: &str = "faultline-draft-plan";
 const UNDO_MAX: usize = 100;
 
 #[derive(Properties, PartialEq)]
@@ -74,7 +74,7 @@ impl Reducible for History {
             }
         }
         earlier.drain(..earlier.len().saturating_sub(UNDO_MAX));
-        let is_kept = storage::write(DRAFT, &draft);
+        let is_kept = storage::save(DRAFT_PLAN, &self.draft, &draft);
         route::keep("/plan/new");
         Rc::new(History { draft, earlier, moved, is_kept })
     }
@@ -84,7 +84,7 @@ impl Reducible for History {
 pub fn Editor(props: &Props) -> Html {
     let catalogue = use_loaded(|| async { Rc::new(Catalogue::load().await) });
     let history = use_reducer(|| {
-        let kept: Option<Draft> = storage::read(DRAFT);
+        let kept: Option<Draft> = storage::read(DRAFT_PLAN);
         let opened = props.from.as_ref().map(|open| Draft::of(open.plan.clone(), gallery::is_name(&open.id)));
         let earlier = kept.clone().filter(|_| opened.is_some()).into_iter().collect();
         History { draft: opened.or(kept).unwrap_or_default(), earlier, moved: None, is_kept: true }
@@ -265,20 +265,20 @@ impl Editing<'_> {
                     (kind.clone(), Level::ALL.map(|level| level_name(level).to_string()).to_vec());
                 html! {
                     <>
-                        { self.choice(text!("editor.count-of", title), counts(COUNT_MAX), count as usize - 1, move |index| {
+                        { dropdown(text!("editor.count-of", title), counts(COUNT_MAX), count as usize - 1, self.edit.reform(move |index: usize| {
                             Edit::Replace(place, Work::Exercises { kind: same.clone(), level, count: index as u32 + 1 })
-                        }) }
-                        { self.choice(text!("editor.level-of", title), levels, level as usize - 1, move |index| {
+                        })) }
+                        { dropdown(text!("editor.level-of", title), levels, level as usize - 1, self.edit.reform(move |index: usize| {
                             Edit::Replace(place, Work::Exercises { kind: kind.clone(), level: Level::ALL[index], count })
-                        }) }
+                        })) }
                     </>
                 }
             }
-            Work::MockExam(count) => self.choice(
+            Work::MockExam(count) => dropdown(
                 text!("editor.count-of", title),
                 counts(EXAM_MAX),
                 count as usize - 1,
-                move |index| Edit::Replace(place, Work::MockExam(index as u32 + 1)),
+                self.edit.reform(move |index| Edit::Replace(place, Work::MockExam(index as u32 + 1))),
             ),
             _ => html! { <span class="hint">{ work.label() }</span> },
         };
@@ -297,21 +297,5 @@ impl Editing<'_> {
 
     fn button(&self, sign: Html, label: String, edit: impl Fn() -> Edit + 'static, button: NodeRef) -> Html {
         html! { <button ref={button} class="plain" aria-label={label.clone()} title={label} onclick={self.edit.reform(move |_| edit())}>{ sign }</button> }
-    }
-
-    fn choice(
-        &self,
-        label: String,
-        entries: Vec<String>,
-        chosen: usize,
-        edit: impl Fn(usize) -> Edit + 'static,
-    ) -> Html {
-        let onchange = self.edit.reform(move |event: Event| {
-            edit(event.target_unchecked_into::<HtmlSelectElement>().selected_index().max(0) as usize)
-        });
-        // The browser keeps the user's selection, so the key recreates an option whose selected state
-        // changes.
-        let option = |(index, entry): (usize, String)| html! { <option key={format!("{index} {}", index == chosen)} selected={index == chosen}>{ entry }</option> };
-        html! { <select aria-label={label} {onchange}>{ for entries.into_iter().enumerate().map(option) }</select> }
     }
 }

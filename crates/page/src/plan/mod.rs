@@ -19,17 +19,15 @@ mod work;
 pub use editor::Editor;
 pub use open::OpenPlan;
 pub use overview::PlansPage;
-pub use progress::{PROGRESS, report_progress, report_to_frame};
+pub use progress::{PlanProgress, report_progress, report_to_frame};
 pub use submit::ToSubmission;
 
 use crate::storage;
+use crate::storage::keys::FOLLOWING;
 use crate::study::{failed, use_loaded, waiting};
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
-
-/// Storage key of the id of the plan that the student is following.
-pub const FOLLOWING: &str = "faultline-following";
 
 /// Loads the plan that the student is following, if there is one and it is still readable.
 pub async fn followed() -> Option<Rc<OpenPlan>> {

@@ -53,11 +53,12 @@ pub fn Overview(Props { open }: &Props) -> Html {
     let tick = {
         let (open, redraw) = (open.clone(), redraw.clone());
         Callback::from(move |key: String| {
-            let mut progress = PlanProgress::of(&open.plan);
+            let base = PlanProgress::of(&open.plan);
+            let mut progress = base.clone();
             if !progress.ticked.remove(&key) {
                 progress.ticked.insert(key);
             }
-            progress.keep(&open.plan);
+            progress.keep(&base, &open.plan);
             redraw.force_update();
         })
     };

@@ -2,15 +2,10 @@
 //!
 //! This keeps solutions out of a student's way. It is no secrecy: a link holds the whole plan.
 
-use crate::storage;
+use crate::storage::{self, keys::OWN_PLANS};
 use faultline_learn::plan::Plan;
 
-const KEY: &str = "faultline-own-plans";
 const NAMES_MAX: usize = 200;
-
-fn names() -> Vec<String> {
-    storage::read(KEY).unwrap_or_default()
-}
 
 /// Returns whether the page may show the solutions of a plan's exercises.
 pub fn has_answers(plan: &Plan) -> bool {
@@ -18,20 +13,14 @@ pub fn has_answers(plan: &Plan) -> bool {
 }
 
 pub fn is_own(plan: &str) -> bool {
-    names().iter().any(|name| name == plan) || OPENED.with_borrow(|name| name == plan)
-}
-
-thread_local! {
-    /// The latest of the names, for a browser that stores nothing.
-    static OPENED: std::cell::RefCell<String> = const { std::cell::RefCell::new(String::new()) };
+    storage::read::<Vec<String>>(OWN_PLANS).unwrap_or_default().iter().any(|name| name == plan)
 }
 
 /// Records a plan as the user's own. `former` is a name that it no longer has.
 pub fn adopt(plan: &Plan, former: Option<&str>) {
-    let mut names = names();
-    names.retain(|name| *name != plan.name && Some(name.as_str()) != former);
-    names.insert(0, plan.name.clone());
-    names.truncate(NAMES_MAX);
-    storage::write(KEY, &names);
-    OPENED.set(plan.name.clone());
+    storage::update(OWN_PLANS, |names: &mut Vec<String>| {
+        names.retain(|name| *name != plan.name && Some(name.as_str()) != former);
+        names.insert(0, plan.name.clone());
+        names.truncate(NAMES_MAX);
+    });
 }

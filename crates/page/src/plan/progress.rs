@@ -1,12 +1,16 @@
 //! A student's stored progress in a study plan. Lessons, labs, challenges and interviews store their own progress.
 
+use super::OpenPlan;
 use super::standing::{self, Graded};
-use super::{FOLLOWING, OpenPlan};
 use crate::lab::LabWork;
 use crate::learn::framed;
 use crate::learn::progress::Progress;
+use crate::storage::{
+    self,
+    keys::{FOLLOWING, INTERVIEW, PLAN},
+};
 use crate::study::random_seed;
-use crate::{challenge, storage, walkthrough};
+use crate::{challenge, walkthrough};
 use faultline_learn::hand_in::seed_of;
 
 use faultline_learn::plan::{Assigned, Plan, Work};
@@ -16,9 +20,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
-
-/// Prefix of the storage key of a plan's progress. The plan's name follows.
-pub const PROGRESS: &str = "faultline-plan-";
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -58,11 +59,15 @@ impl ItemState {
 
 impl PlanProgress {
     pub fn of(plan: &Plan) -> PlanProgress {
-        let kept = storage::read(&format!("{PROGRESS}{}", plan.name));
+        let kept = storage::read(&format!("{PLAN}{}", plan.name));
         let new =
             || PlanProgress { seed: random_seed(), exam_seed: random_seed(), ..PlanProgress::default() };
-        let mut progress = kept.unwrap_or_else(new);
+        let stored: PlanProgress = kept.unwrap_or_else(new);
+        let mut progress = stored.clone();
         progress.follow_successors(plan);
+        if progress != stored {
+            storage::save(&format!("{PLAN}{}", plan.name), &stored, &progress);
+        }
         progress
     }
 
@@ -87,9 +92,9 @@ impl PlanProgress {
         }
     }
 
-    /// Saves the plan's progress. Returns `false` if storage refuses.
-    pub fn keep(&self, plan: &Plan) -> bool {
-        let is_kept = storage::write(&format!("{PROGRESS}{}", plan.name), self);
+    /// Saves what has changed since `base` was read. Returns `false` if storage refuses.
+    pub fn keep(&self, base: &PlanProgress, plan: &Plan) -> bool {
+        let is_kept = storage::save(&format!("{PLAN}{}", plan.name), base, self);
         report_progress();
         is_kept
     }
@@ -132,7 +137,7 @@ impl PlanProgress {
                 Work::Walkthrough(name) => walkthrough::is_read(name),
                 Work::Lab(name) => LabWork::of(name).is_done,
                 Work::Challenge(name) => challenge::won::is_won(name),
-                Work::Interview(name) => storage::read::<Value>(&format!("faultline-interview-{name}"))
+                Work::Interview(name) => storage::read::<Value>(&format!("{INTERVIEW}{name}"))
                     .is_some_and(|kept| kept["phase"] == "verdict"),
             };
             let right_of = (!verdicts.is_empty())

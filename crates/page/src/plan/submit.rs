@@ -23,13 +23,8 @@ pub struct Props {
     pub open: Rc<OpenPlan>,
 }
 
-enum Saving {
-    Nothing,
-    Running,
-    /// The file was saved. Holds the lesson's name and the goal of each solved task that fails under the student's own seed.
-    Saved(Vec<(String, String)>),
-    Failed(String),
-}
+/// An unsolved task is given by its lesson's name and its goal.
+type Saving = crate::learn::hand_in::Saving<(String, String)>;
 
 #[component]
 pub fn Submit(Props { open }: &Props) -> Html {
@@ -181,7 +176,7 @@ async fn save(open: &OpenPlan, student: &str, id: &str) -> Result<Vec<(String, S
         let mut progress = Progress::in_lesson(&name, &lesson);
         if progress.is_begun() && progress.first_saved_as.is_none() {
             progress.first_saved_as = Some(student.to_string());
-            progress.keep(&name);
+            progress.keep(&Progress::of(&name), &name);
         }
         let Replayed { hand_in, missed } = hand_in_of((&name, &lesson), &progress, (student, id)).await?;
         submission.add_lesson(&hand_in).map_err(|error| error.to_string())?;

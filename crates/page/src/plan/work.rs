@@ -66,7 +66,7 @@ fn to_plan(open: &OpenPlan) -> (AttrValue, AttrValue) {
 fn print(open: Rc<OpenPlan>, exam: Option<u32>, has_answers: bool) -> Html {
     let (plan, progress) = (open.plan.clone(), PlanProgress::of(&open.plan));
     // Store the seeds, so that the sheet and its answers match on the next visit.
-    progress.keep(&plan);
+    progress.keep(&progress, &plan);
     let student = if exam.is_none() && plan.is_homework && !has_answers {
         progress.student.clone()
     } else {
@@ -108,13 +108,13 @@ fn print(open: Rc<OpenPlan>, exam: Option<u32>, has_answers: bool) -> Html {
 fn use_progress(open: &Rc<OpenPlan>) -> (PlanProgress, Callback<PlanProgress>, bool) {
     let state = use_state(|| {
         let progress = PlanProgress::of(&open.plan);
-        let is_kept = progress.keep(&open.plan);
+        let is_kept = progress.keep(&progress, &open.plan);
         (progress, is_kept)
     });
-    let (open, setter) = (open.clone(), state.setter());
+    let (open, base, setter) = (open.clone(), state.0.clone(), state.setter());
     let keep = Callback::from(move |progress: PlanProgress| {
-        let is_kept = progress.keep(&open.plan);
-        setter.set((progress, is_kept));
+        let is_kept = progress.keep(&base, &open.plan);
+        setter.set((PlanProgress::of(&open.plan), is_kept));
     });
     (state.0.clone(), keep, !state.1)
 }

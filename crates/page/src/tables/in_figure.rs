@@ -5,6 +5,7 @@
 
 use super::PAUSE_MS;
 use super::requests::{in_run, plan};
+use crate::typed_text::KeepTyped;
 use crate::view::View;
 use faultline_board::tables::model::{Answer, DesignModel, RequestModel, StoreModel};
 use faultline_board::tables::{StoreId, set_tables, tables_of};
@@ -143,8 +144,10 @@ impl Listing {
             <>
                 <label>
                     { text!("figure.edit-tables", part = store.title) }
-                    <textarea lang="en" spellcheck="false" autocapitalize="off" aria-invalid={error.map(|_| "true")}
-                        {rows} value={store.text.clone()} {oninput} onchange={link.callback(|_| Act::Apply)} />
+                    <KeepTyped name={format!("tables of {}", store.key)} is_applied=true>
+                        <textarea lang="en" spellcheck="false" autocapitalize="off" aria-invalid={error.map(|_| "true")}
+                            {rows} value={store.text.clone()} {oninput} onchange={link.callback(|_| Act::Apply)} />
+                    </KeepTyped>
                 </label>
                 if let Some((_, error)) = error { <p class="refused" role="alert">{ error.to_string() }</p> }
                 if store.text != original { <button onclick={reset}>{ text!("figure.reset-tables") }</button> }

@@ -13,6 +13,7 @@ mod store;
 
 use crate::app::Message;
 use crate::dialog::Dialog;
+use crate::typed_text::KeepTyped;
 use crate::view::View;
 use faultline_board::tables::form::{TableEdit, edited, with_new_table};
 use faultline_board::tables::model::{DesignModel, StoreModel};
@@ -307,8 +308,10 @@ impl Tables {
             act(event.target_unchecked_into::<web_sys::HtmlTextAreaElement>().value())
         });
         html! {
-            <textarea {id} lang="en" spellcheck="false" autocapitalize="off" aria-label={label} aria-invalid={is_wrong.then_some("true")}
-                {rows} value={text} {oninput} onchange={self.act.reform(|_| Act::Apply)} />
+            <KeepTyped name={id} is_applied=true>
+                <textarea {id} lang="en" spellcheck="false" autocapitalize="off" aria-label={label} aria-invalid={is_wrong.then_some("true")}
+                    {rows} value={text} {oninput} onchange={self.act.reform(|_| Act::Apply)} />
+            </KeepTyped>
         }
     }
 }

@@ -2,10 +2,11 @@
 
 use super::state::{Message, Teach};
 use super::tables::notes;
-use super::wording::Wording;
+use super::wording::{Quoted, Wording};
 use crate::dialog::Dialog;
 use crate::icon::icon;
 use faultline_learn::grades::book::Book;
+use faultline_learn::text::words;
 
 use faultline_learn::grades::sheet::Sheet;
 use faultline_learn::grading::{Given, Part, PartKind};
@@ -95,28 +96,28 @@ fn part(part: &Part, points: f64, wording: &Wording, mark_field: Html) -> Html {
     }
 }
 
-/// Returns a text that `part` quotes, in the reader's language if possible, with its language tag.
-fn quoted(part: &Part, text: &str, wording: &Wording) -> (String, String) {
+/// Returns a text that `part` quotes, in the reader's language if possible.
+fn quoted(part: &Part, text: &str, wording: &Wording) -> Quoted {
     match part.kind {
         // Exercises are generated in the reader's language.
-        PartKind::Exercise => (text.to_string(), language().to_string()),
+        PartKind::Exercise => Quoted::plain(text, language()),
         _ => wording.of(&part.asked, text),
     }
 }
 
-fn shown(part: &Part, given: &Given, wording: &Wording) -> (String, String) {
+fn shown(part: &Part, given: &Given, wording: &Wording) -> Quoted {
     match given {
         Given::Text(text) => quoted(part, text, wording),
         Given::Number(_) => {
-            let (number, (unit, lang)) = (localised(given.with_unit("")), quoted(part, &part.unit, wording));
-            (format!("{number} {unit}").trim_end().to_string(), lang)
+            let (number, unit) = (localised(given.with_unit("")), quoted(part, &part.unit, wording));
+            Quoted::plain(format!("{number} {}", words(&unit.line)).trim_end(), &unit.language)
         }
     }
 }
 
 fn question_of(part: &Part, wording: &Wording) -> Html {
-    let (question, lang) = quoted(part, &part.asked, wording);
-    html! { <b {lang}>{ question }</b> }
+    let question = quoted(part, &part.asked, wording);
+    html! { <b lang={question.language.clone()}>{ question.view() }</b> }
 }
 
 fn answer(part: &Part, wording: &Wording) -> Html {
@@ -125,25 +126,25 @@ fn answer(part: &Part, wording: &Wording) -> Html {
             html! { <blockquote dir="auto">{ own.clone() }</blockquote> }
         }
         Some(given) => {
-            let (answer, lang) = shown(part, given, wording);
-            html! { <blockquote dir="auto" {lang}>{ answer }</blockquote> }
+            let answer = shown(part, given, wording);
+            html! { <blockquote dir="auto" lang={answer.language.clone()}>{ answer.view() }</blockquote> }
         }
         None => html! { <p>{ text!("hand-in.not-predicted") }</p> },
     }
 }
 
 fn expected(part: &Part, wording: &Wording) -> Option<Html> {
-    let (answer, lang) =
-        shown(part, part.expected.as_ref().filter(|_| part.expected != part.answer)?, wording);
+    let expected = shown(part, part.expected.as_ref().filter(|_| part.expected != part.answer)?, wording);
+    let answer = words(&expected.line);
     let sentence = match part.kind {
         PartKind::Question => text!("teach.model", answer),
         PartKind::Exercise => text!("teach.right-answer", answer),
         _ => text!("teach.truth", answer),
     };
     let (before, after) = sentence.rsplit_once(&answer).unwrap_or_default();
-    Some(
-        html! { <p class="hint">{ before.to_string() }<span {lang}>{ answer.clone() }</span>{ after.to_string() }</p> },
-    )
+    Some(html! {
+        <p class="hint">{ before.to_string() }<span lang={expected.language.clone()}>{ expected.view() }</span>{ after.to_string() }</p>
+    })
 }
 
 /// Renders each free-text question with all students' answers, for marking in one pass.

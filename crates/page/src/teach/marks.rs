@@ -3,25 +3,18 @@
 
 use super::state::{Message, Teach};
 use crate::language;
+use crate::storage::{self, keys::MARKS};
 use faultline_learn::grades::book::Book;
 use faultline_learn::grades::sheet::Sheet;
 use faultline_learn::grading::Part;
 use faultline_texts::text;
 use std::collections::BTreeMap;
-use web_sys::{HtmlInputElement, Storage};
+use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-/// Storage key of the teacher's points. They are keyed by [`Sheet::answer_key`], which contains neither a
-/// name nor an answer.
-const KEPT: &str = "faultline-marks";
-
-fn storage() -> Option<Storage> {
-    web_sys::window()?.local_storage().ok().flatten()
-}
-
+/// Returns the teacher's points. They are keyed by [`Sheet::answer_key`], which contains neither a name nor an answer.
 fn kept() -> BTreeMap<String, f64> {
-    let text = storage().and_then(|storage| storage.get_item(KEPT).ok()?);
-    text.and_then(|text| serde_json::from_str(&text).ok()).unwrap_or_default()
+    storage::read(MARKS).unwrap_or_default()
 }
 
 /// Restores each answer's stored points, unless they exceed the question's current weight.
@@ -49,15 +42,11 @@ impl Teach {
         if !sheet.mark(question, points) {
             return Err(wrong);
         }
-        let mut all = kept();
-        match points {
-            Some(points) => all.insert(key, points),
-            None => all.remove(&key),
-        };
-        let text = serde_json::to_string(&all).unwrap_or_default();
-        storage()
-            .and_then(|storage| storage.set_item(KEPT, &text).ok())
-            .ok_or_else(|| text!("teach.mark-not-kept").to_string())
+        let is_kept = storage::update(MARKS, |all: &mut BTreeMap<String, f64>| {
+            all.remove(&key);
+            all.extend(points.map(|points| (key, points)));
+        });
+        if is_kept { Ok(()) } else { Err(text!("teach.mark-not-kept").to_string()) }
     }
 
     /// Renders the input for the points of one free-text answer.

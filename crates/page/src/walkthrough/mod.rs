@@ -9,6 +9,7 @@ use crate::dialog::{Anchor, Dialog};
 use crate::gallery::{is_name, set_title};
 use crate::later::later;
 use crate::learn::{self, Entry, Explained, GLOSSARY, meaning, read_index};
+use crate::storage::keys::WALKTHROUGH;
 use crate::view::View;
 use crate::{site, storage};
 use faultline_learn::claim::Claim;
@@ -23,8 +24,6 @@ use web_sys::HtmlElement;
 use yew::prelude::*;
 
 const FOLDER: &str = "static/walkthroughs";
-/// Prefix of the storage key that marks a walkthrough as read.
-const READ: &str = "faultline-walkthrough-";
 /// The URL segment, used in place of a step, for the printable summary.
 const PRINT: &str = "print";
 
@@ -48,7 +47,7 @@ impl View for WalkthroughPage {
 
 /// Returns whether the reader has reached a walkthrough's last step.
 pub fn is_read(name: &str) -> bool {
-    storage::read_text(&format!("{READ}{name}")).is_some()
+    storage::read_text(&format!("{WALKTHROUGH}{name}")).is_some()
 }
 
 /// Loads the index of walkthroughs. Empty if the site has none.
@@ -136,7 +135,7 @@ impl Component for Reader {
         let (name, step) = context.props().name_and_step();
         if matches!(&self.loaded, Some(Loaded::Open(lesson)) if steps(lesson).last().is_some_and(|last| last.id == step))
         {
-            storage::write_text(&format!("{READ}{name}"), "read");
+            storage::write_text(&format!("{WALKTHROUGH}{name}"), "read");
         }
         // A new step starts at the top, for both scrolling and focus.
         if std::mem::take(&mut self.has_moved)

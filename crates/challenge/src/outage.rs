@@ -1,0 +1,103 @@
+//! Judges an attempt to prevent a real outage by the run that the user sees.
+//!
+//! The user can change anything in that scenario. A run that passes the checks meets the goal only if it is still the
+//! outage: with its traffic and its faults, and within the task's limits.
+
+use faultline_scenario::Scenario;
+use faultline_scenario::schema::WorkloadSection;
+use faultline_session::answers::percent;
+use faultline_texts::{name, text};
+use serde_json::Value;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    Met,
+    Missed,
+    Undecided,
+}
+
+/// Judges one design of the scenario `shown`, and returns the outcome with a sentence. `report` is the JSON report of that
+/// scenario's run, `original` is the bundled scenario, and `story` is the outage's entry of `static/outages.json`.
+pub fn judge(
+    story: &Value,
+    original: &Scenario,
+    shown: &Scenario,
+    report: &Value,
+    cluster: usize,
+) -> (Outcome, String) {
+    let own = &report["clusters"][cluster];
+    let design = name(own["name"].as_str().unwrap_or_default());
+    let checks = Vec::from_iter(items(&report["checks"]).filter(|check| check["cluster"] == own["name"]));
+    if let Some(check) = checks.iter().find(|check| check["verdict"] == "broken") {
+        // The figure is the headline's. The check itself is stricter: it counts reads and writes apart.
+        let said = match own["answered_share"].as_f64().filter(|_| check["check"] == "answered") {
+            Some(share) if Some(share * 100.0) < check["limit"].as_f64() => {
+                text!("outage.goal.missed-by", design, found = percent(share))
+            }
+            Some(_) => text!("outage.goal.missed-by-kind", design),
+            None => text!("outage.goal.missed", design),
+        };
+        (Outcome::Missed, said)
+    } else if items(&report["faults"]).any(|fault| fault["has_target"] == false) {
+        (Outcome::Undecided, text!("outage.goal.no-target", design))
+    } else if let Some(change) = forbidden_change(story, original, shown, cluster) {
+        (Outcome::Missed, text!("outage.goal.forbidden", design, change))
+    } else if let Some(change) = too_few_answers(story, own) {
+        (Outcome::Missed, text!("outage.goal.forbidden", design, change))
+    } else if !checks.is_empty() && checks.iter().all(|check| check["verdict"] == "kept") {
+        (Outcome::Met, text!("outage.goal.met", design))
+    } else {
+        (Outcome::Undecided, text!("outage.goal.undecided", design))
+    }
+}
+
+fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// A request that fails is neither slow nor lost, so a goal about those also needs a share of answers.
+fn too_few_answers(story: &Value, figures: &Value) -> Option<String> {
+    let (found, needed) = figures["answered_share"].as_f64().zip(story["answered_min"].as_f64())?;
+    (found < needed)
+        .then(|| text!("outage.too-few-answers", found = percent(found), needed = percent(needed)))
+}
+
+/// Names the first change that the task does not allow.
+fn forbidden_change(story: &Value, original: &Scenario, shown: &Scenario, cluster: usize) -> Option<String> {
+    let (before, now) = (&original.workload, &shown.workload);
+    // How the application asks, and how long it waits, are part of the design.
+    let traffic = WorkloadSection {
+        requests: before.requests.clone(),
+        data: before.data.clone(),
+        timeout_ms: before.timeout_ms,
+        in_flight_max: before.in_flight_max,
+        rate_per_s: before.rate_per_s,
+        ..now.clone()
+    };
+    let changes = [
+        (now.rate_per_s < before.rate_per_s, text!("outage.changed.load", rate = before.rate_per_s)),
+        (traffic != *before, text!("outage.changed.traffic").to_string()),
+        (
+            original.faults.iter().any(|fault| !shown.faults.contains(fault)),
+            text!("outage.changed.faults").to_string(),
+        ),
+        (shown.duration_ms < original.duration_ms, text!("outage.changed.duration").to_string()),
+        (
+            (&shown.network, &shown.zones, &shown.regions)
+                != (&original.network, &original.zones, &original.regions),
+            text!("outage.changed.network").to_string(),
+        ),
+    ];
+    let section = |scenario: &Scenario, cluster: usize, part: &str| {
+        let design = serde_json::to_value(scenario.clusters.get(cluster)?).ok()?;
+        design["design"]["parts"][part].as_object()?.values().next().cloned()
+    };
+    let exceeded = |limit: &Value| {
+        let (part, setting) = limit["part"].as_str().zip(limit["setting"].as_str())?;
+        let (before, now) = section(original, 0, part).zip(section(shown, cluster, part))?;
+        let part = name(before["name"].as_str()?).to_string();
+        (now[setting].as_f64()? > before[setting].as_f64()?).then(|| text!("outage.changed.larger", part))
+    };
+    let change = changes.into_iter().find_map(|(is_changed, change)| is_changed.then_some(change));
+    change.or_else(|| items(&story["no_larger"]).find_map(exceeded))
+}
