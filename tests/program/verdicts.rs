@@ -218,6 +218,11 @@ fn a_student_cannot_choose_the_plan_or_add_a_lesson() {
         out(&output)
     );
 
+    let [lessons, plan] =
+        ["../hand-ins", "week-6.json"].map(|path| released.join(path).display().to_string());
+    let graded = out(&faultline(&["grade", &lessons, "--plan", &plan]));
+    assert!(graded.contains("the lesson choosing-a-shard-key is not in your plan"), "{graded}");
+
     let folder = root().join("tests/released/1").display().to_string();
     let output = faultline(&["grade", &folder, "--lesson", &folder]);
     assert_eq!(output.status.code(), Some(2));

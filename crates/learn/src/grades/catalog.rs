@@ -16,8 +16,7 @@ use faultline_report::run_report::hash_digits;
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::{self as scenario, Scenario};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// A lesson's file, with the scenarios that were found for it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -102,6 +101,13 @@ impl Catalog {
     /// Returns the names of the teacher's plans.
     pub(super) fn plan_names(&self) -> BTreeSet<&str> {
         self.plans.iter().map(|(_, plan)| plan.name.as_str()).collect()
+    }
+
+    /// Whether a lesson is homework. If the teacher gave plans, only their lessons and the teacher's own files are.
+    pub(super) fn is_set(&self, lesson: &str) -> bool {
+        self.plans.is_empty()
+            || self.plans.iter().any(|(_, plan)| plan.lessons().contains(&lesson))
+            || self.versions.iter().any(|(source, _)| source.is_given && source.name == lesson)
     }
 
     /// Returns the teacher's version of a student's plan, with its file path: the version with the same

@@ -42,6 +42,10 @@ pub enum Note {
         plan: String,
         expected: Vec<String>,
     },
+    /// It is for a lesson that the teacher gave neither as a file nor in a plan.
+    UnsetLesson {
+        lesson: String,
+    },
     /// It was graded by the plan that it contains.
     OwnPlan {
         plan: String,
@@ -131,6 +135,7 @@ impl Note {
             Note::UnknownPlan { plan, expected } => {
                 text!("teach.note.unknown-plan", plan, expected = expected.join(faultline_texts::separator()))
             }
+            Note::UnsetLesson { lesson } => text!("teach.note.unset-lesson", lesson),
             Note::OwnPlan { plan } => text!("teach.note.own-plan", plan),
             Note::OfLesson { lesson, note } | Note::LessonRefused { lesson, note } => {
                 text!("teach.note.of-lesson", lesson, note = note.translated()?)

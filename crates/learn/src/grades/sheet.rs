@@ -86,7 +86,12 @@ impl Sheet {
         let sheet = if is_submission(text) {
             Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, catalog))
         } else {
-            HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, catalog))
+            HandIn::parse(text).map(|hand_in| match catalog.is_set(&hand_in.lesson) {
+                true => Sheet::of_hand_in(file, &hand_in, catalog),
+                false => {
+                    Sheet::refused_for(file, text, Note::UnsetLesson { lesson: printable(&hand_in.lesson) })
+                }
+            })
         };
         sheet.unwrap_or_else(|error| Sheet::refused_for(file, text, error.into()))
     }
