@@ -198,6 +198,27 @@ fn a_frozen_postgresql_primary_acknowledges_writes_until_its_agent_stops_it() {
 }
 
 #[test]
+fn light_traffic_retention_and_dead_letters_hide_no_loss() {
+    for name in ["light-traffic", "short-retention", "dead-letters"] {
+        let flags = ["--promise", "no-acknowledged-write-lost", "--faults", "one-crash"];
+        let found = json_for("harden", &file(name), &flags);
+        assert!(
+            found["verdict"] == "broken" || found["repairs"][0]["fixes"][0].is_object(),
+            "{name}: {found}"
+        );
+    }
+}
+
+#[test]
+fn a_failover_that_waits_for_a_lease_is_told_so() {
+    let told = out(&faultline(&["run", &input("long-lease.json")]));
+    assert!(
+        told.contains("before its lease of 60 s") && told.contains("Shorten the primary's lease"),
+        "{told}"
+    );
+}
+
+#[test]
 fn a_student_cannot_choose_the_plan_or_add_a_lesson() {
     let released = root().join("tests/released/6/plans");
     let scratch = Scratch::new("other-plan");

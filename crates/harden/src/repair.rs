@@ -15,10 +15,12 @@ use faultline_texts::text;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 
-/// Offsets from the scenario's seed for the confirming searches. Availability and latency promises already
-/// have a statistical margin, and use only the first. Other promises use all, because data loss can depend on
-/// microseconds of timing.
-const CONFIRMING_SEEDS: [u64; 3] = [1_000, 2_000, 3_000];
+/// The least and the greatest number of other seeds for the confirming searches. Availability and latency promises
+/// already have a statistical margin, and use only one. Data loss can depend on microseconds of timing.
+const CONFIRMING_SEEDS: (f64, f64) = (3.0, 24.0);
+/// A race needs a write at the right moment. So light traffic gets more seeds, until their runs together have this many
+/// writes a second.
+const CONFIRMING_WRITES_PER_S: f64 = 50.0;
 
 /// Searches for fixes that satisfy all promises together. If that fails, searches for each promise
 /// separately.
@@ -215,8 +217,11 @@ impl Repairer {
     /// first counterexample as the error.
     async fn confirm(&mut self, own: Scenario) -> Result<Verdict, Obstacle> {
         let request = self.tester.request.clone();
-        let others =
-            CONFIRMING_SEEDS.map(|step| Scenario { seed: own.seed.wrapping_add(step), ..own.clone() });
+        let writes_per_s = own.workload.rate_per_s * (1.0 - own.workload.reads);
+        let seeds =
+            (CONFIRMING_WRITES_PER_S / writes_per_s.max(1.0)).clamp(CONFIRMING_SEEDS.0, CONFIRMING_SEEDS.1);
+        let with_seed = |step: u64| Scenario { seed: own.seed.wrapping_add(1_000 * step), ..own.clone() };
+        let others = Vec::from_iter((1..=seeds as u64).map(with_seed));
         let (mut verdict, mut sentences) = (Verdict::Kept, Vec::new());
         for promise in request.promises.iter().copied() {
             let (mut schedules, mut doubt) = (0, None);

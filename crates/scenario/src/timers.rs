@@ -97,6 +97,15 @@ fn own_timers(part: &Content, workload: &WorkloadSection) -> Vec<Timer> {
     }
 }
 
+impl SqlSection {
+    /// Returns the length of the primary's lease, if a failover has to wait for it after the failure was detected.
+    pub fn delaying_lease_ms(&self) -> Option<f64> {
+        let HealthCheckSection { interval_ms, timeout_ms, threshold } = self.health_check;
+        let FencingMode::LeaseMs(ms) = self.fencing_in_effect() else { return None };
+        (ms > f64::from(threshold) * interval_ms + timeout_ms).then_some(ms)
+    }
+}
+
 fn database_timers(sql: &SqlSection) -> Vec<Timer> {
     let mut timers = Vec::new();
     let expiry = if sql.replicas > 0 { Failover } else { Reaction };
@@ -168,6 +177,11 @@ fn time_outs(design: &Design, part: usize, workload: &WorkloadSection) -> Vec<f6
         }
         Content::Readers(_) if let Some(service) = design.service() => vec![service.readers.timeout_ms],
         Content::Ring(ring) => vec![ring.request_timeout_ms],
+        // After these times, events that could not be processed are dropped or set aside.
+        Content::EventLog(log) => vec![log.retention_ms],
+        Content::Queue(queue) if queue.deliveries_max > 0 => {
+            vec![f64::from(queue.deliveries_max) * queue.visibility_ms]
+        }
         Content::Database(sql) if sql.query_proxies > 0 || sql.shard_proxies > 0 => {
             let mut all: Vec<f64> = with_attempts(sql.proxy_timeout_ms, &sql.retries);
             all.extend(sql.buffering.iter().map(|buffering| buffering.window_ms));

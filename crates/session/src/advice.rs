@@ -76,6 +76,9 @@ fn beyond_fixes(names: &Names, run: &ClusterRun, cause: &Cause) -> Option<String
     Some(match cause.mechanism {
         Mechanism::HotRow => text!("advice.hot-row", node),
         Mechanism::DistributedDeadlock => text!("advice.lock-order").to_string(),
+        Mechanism::Failover if database?.delaying_lease_ms().is_some() => {
+            text!("advice.shorter-lease").to_string()
+        }
         Mechanism::Contention => text!("advice.contention").to_string(),
         Mechanism::LeaseExpiry if database?.config_nodes >= 3 => text!("advice.lease").to_string(),
         Mechanism::SlowCores | Mechanism::SlowDisk if is_primary && database?.replicas > 0 => {

@@ -42,7 +42,7 @@ pub struct BreakOptions {
     /// The maximum number of faults in one schedule.
     #[arg(long, value_name = "N", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=i64::from(FAULTS_MAX)))]
     in_all: Option<u32>,
-    /// The maximum duration of a fault; 15000 if not given.
+    /// The maximum duration of a fault. If not given: 15000, or longer where the design waits longer before it reacts.
     #[arg(long, value_name = "MS", allow_negative_numbers = true, value_parser = value_parser!(u32).range(1..=LONGEST_MS_MAX as i64))]
     longest_ms: Option<u32>,
     /// Parts, roles or nodes that no fault is aimed at.

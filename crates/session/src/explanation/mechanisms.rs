@@ -52,6 +52,12 @@ pub(super) fn describe(names: &Names, cause: &Cause) -> (&'static str, String) {
             let time = milliseconds(database.failover.block_ms);
             ("failover_cooldown", text!("explanation.why.failover-cooldown", who = who(), time))
         }
+        Mechanism::Failover
+            if let Content::Database(database) = content
+                && let Some(ms) = database.delaying_lease_ms() =>
+        {
+            ("failover", text!("explanation.why.failover-after-lease", who = who(), time = milliseconds(ms)))
+        }
         Mechanism::UncleanElection => {
             ("unclean_election", text!("explanation.why.unclean-election", who = who()))
         }

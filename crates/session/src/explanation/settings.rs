@@ -30,6 +30,9 @@ pub(super) fn deciding(run: &ClusterRun, cause: &Cause) -> Option<String> {
         }
         (PoolExhaustion, Content::Service(_) | Content::Ring(_)) => "in_flight_max",
         (FailoverCooldown, _) => "failover.block_ms",
+        (Failover, Content::Database(sql)) if sql.delaying_lease_ms().is_some() => {
+            "failover.fencing.lease_ms"
+        }
         (NoFailover, _) => "config_nodes",
         (SynchronousReplica, _) => "replication",
         (MetadataLock, _) => "schema_change.lock_wait_ms",
