@@ -213,7 +213,7 @@ fn light_traffic_retention_and_dead_letters_hide_no_loss() {
 fn a_failover_that_waits_for_a_lease_is_told_so() {
     let told = out(&faultline(&["run", &input("long-lease.json")]));
     assert!(
-        told.contains("before its lease of 60 s") && told.contains("Shorten the primary's lease"),
+        told.contains("before its lease of 60.0 s") && told.contains("Shorten the primary's lease"),
         "{told}"
     );
 }

@@ -47,10 +47,19 @@ impl Design {
     /// watch it, and the time-outs of everybody who waits for it.
     pub fn timers(&self, part: usize, workload: &WorkloadSection) -> Vec<Timer> {
         let mut timers = own_timers(&self.parts[part].content, workload);
-        timers.extend(self.callers_of(part).flat_map(|caller| watch_timers(&self.parts[caller].content)));
+        let source = |part: usize| {
+            self.source_of(part).filter(|_| matches!(self.parts[part].content, Content::Workers(_)))
+        };
+        let watchers = self.callers_of(part).chain(source(part));
+        timers.extend(watchers.flat_map(|watcher| watch_timers(&self.parts[watcher].content)));
         let (mut waiters, mut next) = (vec![part], 0);
         while let Some(waiter) = waiters.get(next).copied() {
             timers.extend(time_outs(self, waiter, workload).into_iter().map(|ms| TimeOut.at(ms)));
+            timers.extend(
+                source(waiter)
+                    .and_then(|source| patience_ms(&self.parts[source].content))
+                    .map(|ms| TimeOut.at(ms)),
+            );
             for caller in self.callers_of(waiter) {
                 waiters.extend((!waiters.contains(&caller)).then_some(caller));
             }
@@ -161,6 +170,17 @@ fn watch_timers(caller: &Content) -> Option<Timer> {
     }
 }
 
+/// Returns the time after which a log or a queue gives up on an event that its workers cannot process.
+fn patience_ms(source: &Content) -> Option<f64> {
+    match source {
+        Content::EventLog(log) => Some(log.retention_ms),
+        Content::Queue(queue) if queue.deliveries_max > 0 => {
+            Some(f64::from(queue.deliveries_max) * queue.visibility_ms)
+        }
+        _ => None,
+    }
+}
+
 /// Returns how long a part waits for the answers to its calls, in ms.
 fn time_outs(design: &Design, part: usize, workload: &WorkloadSection) -> Vec<f64> {
     let with_attempts = |ms: f64, retries: &Option<RetriesSection>| {
@@ -177,11 +197,6 @@ fn time_outs(design: &Design, part: usize, workload: &WorkloadSection) -> Vec<f6
         }
         Content::Readers(_) if let Some(service) = design.service() => vec![service.readers.timeout_ms],
         Content::Ring(ring) => vec![ring.request_timeout_ms],
-        // After these times, events that could not be processed are dropped or set aside.
-        Content::EventLog(log) => vec![log.retention_ms],
-        Content::Queue(queue) if queue.deliveries_max > 0 => {
-            vec![f64::from(queue.deliveries_max) * queue.visibility_ms]
-        }
         Content::Database(sql) if sql.query_proxies > 0 || sql.shard_proxies > 0 => {
             let mut all: Vec<f64> = with_attempts(sql.proxy_timeout_ms, &sql.retries);
             all.extend(sql.buffering.iter().map(|buffering| buffering.window_ms));

@@ -19,6 +19,7 @@ fn judged(name: &str, design: usize, edits: &[(&str, Value)]) -> (Outcome, Strin
         read("outages.json").as_array().unwrap().iter().find(|story| story["name"] == name).unwrap().clone();
     let original = read(&format!("scenarios/{name}.json"));
     let mut shown = original.clone();
+    shown["checks"] = story.get("checks").unwrap_or(&original["checks"]).clone();
     shown["clusters"] = json!([original["clusters"][design]]);
     for (pointer, value) in edits {
         *shown.pointer_mut(pointer).expect(pointer) = value.clone();
