@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { after, afterEach, before, test } from "node:test";
 
-import { addParts, fromDesignMenu, partIn, partNames } from "./controls.mjs";
+import { addParts, partIn, partNames } from "./controls.mjs";
 import { launchBrowser, mainPath, openPage, settings } from "./harness.mjs";
 
 let browser;
@@ -167,10 +167,14 @@ test("text that is no number or no table yet survives a reload", async () => {
   await page.keyboard.press("Escape");
   await partIn(page, "Database").waitFor();
   const tables = page.locator("textarea[lang=en]").first();
-  await fromDesignMenu(page, "Mine", "Tables and queries");
+  const openTables = async () => {
+    await partIn(page, "Database").click();
+    await button(page.locator(".board-part"), "Tables").click();
+  };
+  await openTables();
   await tables.fill("CREATE TABLE t (id INT");
   await page.reload();
-  await fromDesignMenu(page, "Mine", "Tables and queries");
+  await openTables();
   assert.equal(await tables.inputValue(), "CREATE TABLE t (id INT");
   opened.assertNoProblems();
 });
@@ -197,8 +201,7 @@ test("a saved design stays as it is while its copy is changed, and drawing goes 
   await page.reload();
   await partIn(page, "Database").waitFor();
   await addParts(page, "Cache");
-  await isStored(page, "faultline-board", '"cache"');
-  assert.equal(await page.evaluate(() => JSON.parse(localStorage["faultline-board"]).clusters[0].design.wires.length), 3);
+  await page.waitForFunction(() => JSON.parse(localStorage["faultline-board"]).clusters[0].design.wires.length === 3);
   await rename("v2");
   await button(page, "New").click();
   await page.locator(".board-start").waitFor();
@@ -225,5 +228,22 @@ test("a solved incident is there in a new tab, and marked in the list", async ()
   await page.goto(`${settings.url}#/on-call`);
   await page.locator("li", { hasText: "The shop" }).getByText("Solved").waitFor();
   await opened.takeScreenshot("incident-solved");
+  opened.assertNoProblems();
+});
+
+test("stored incidents, outages, typed text, other versions and counts of exercises still open", async () => {
+  const opened = await open("#/on-call/the-shop/1", await sample("browser-storage-with-kept-work.json"));
+  const { page } = opened;
+  await page.getByText("3 of 3 answers are right").waitFor();
+  await page.goto(`${settings.url}#/outage/monzo-2019`);
+  await button(page, "Open your design").click();
+  await page.getByText("Your design meets the goal.").waitFor();
+  await page.goto(`${settings.url}#/exercise/littles-law/1/2`);
+  await page.waitForFunction(() => document.querySelector(".exercise-card input")?.value === "125 or so");
+  await page.goto(`${settings.url}#/exercise`);
+  await page.locator(".state", { hasText: "of 1" }).waitFor();
+  await page.goto(`${settings.url}#/learn/indexes`);
+  await page.getByText("1 other version of your work").click();
+  await page.locator(".other-versions pre", { hasText: "from the second tab" }).waitFor();
   opened.assertNoProblems();
 });

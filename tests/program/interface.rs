@@ -1,6 +1,5 @@
-//! What scripts could rely on in release 2 is still there: `tests/released/2/interface.txt` has a line for each command,
-//! flag, setting, name, JSON field and tool for assistants. `tests/released/5/interface.txt` adds the JSON fields of `paths`,
-//! `trace`, `harden` and `lab`. Files in its commands are relative to the checkout, where cargo runs the tests.
+//! What scripts could rely on is still there. `tests/released/N/interface.txt` has a line for each command, flag, setting,
+//! name, JSON field and tool for assistants. Files in its commands are relative to the checkout, where cargo runs the tests.
 
 use crate::assistants::Assistant;
 use crate::command_line::{error, faultline, out};
@@ -8,6 +7,7 @@ use serde_json::{Value, json};
 use std::collections::{BTreeMap, BTreeSet};
 
 const RELEASE_2: &str = include_str!("../released/2/interface.txt");
+const RELEASE_6: &str = include_str!("../released/6/interface.txt");
 const RELEASE_5: &str = include_str!("../released/5/interface.txt");
 
 /// Fails with those lines of a kind that are not offered. `split` divides a line into a question and one of its answers.
@@ -73,14 +73,14 @@ fn every_command_and_flag_of_release_2_is_in_the_help() {
         let words = help.lines().filter_map(|line| line.split_whitespace().find(|word| !word.ends_with(',')));
         words.map(|word| word.split(['[', '=', '.']).next().unwrap_or(word).to_string()).collect()
     };
-    assert_offered(RELEASE_2, "command", at_last_space, explained);
-    assert_offered(RELEASE_2, "flag", at_last_space, explained);
+    assert_offered(RELEASE_6, "command", at_last_space, explained);
+    assert_offered(RELEASE_6, "flag", at_last_space, explained);
 }
 
 #[test]
 fn every_setting_and_bundled_name_of_release_2_is_listed() {
     assert_offered(
-        RELEASE_2,
+        RELEASE_6,
         "setting",
         |line| ("schema --settings", line),
         |command| column(&answer(command), "path"),
@@ -108,7 +108,7 @@ fn every_json_field_of_the_commands_of_release_5_is_printed() {
 #[test]
 fn every_tool_of_release_2_takes_the_arguments_that_it_took() {
     let tools = Assistant::new(&[]).ask("tools/list", json!({}))["result"]["tools"].take();
-    assert_offered(RELEASE_2, "tool", at_last_space, |name| {
+    assert_offered(RELEASE_6, "tool", at_last_space, |name| {
         match tools.as_array().expect("a list").iter().find(|tool| tool["name"] == name) {
             Some(tool) => {
                 tool["inputSchema"]["properties"].as_object().expect("arguments").keys().cloned().collect()
