@@ -18,8 +18,6 @@ pub struct Clipping {
     wires: Vec<Value>,
 }
 
-impl Clipping {}
-
 impl Drawing {
     pub fn copy(&self, keys: &[String]) -> Clipping {
         let parts = keys.iter().filter_map(|key| self.part(key));

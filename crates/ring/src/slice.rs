@@ -10,13 +10,13 @@ use faultline_workload::operation::KeyId;
 use std::borrow::Cow;
 use std::ops::Range;
 
-/// Marks a slice whose `first` holds a route and a position in that route's order. The message cannot grow.
+/// Marks a slice whose `first` holds a route and a position in that route's order.
 const IS_OF_ROUTE: u32 = 1 << 31;
 
 /// A contiguous range of rows in one partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Slice {
-    /// The index of the range's first key in the sorted order of all keys.
+    /// The index of the range's first key in the sorted order of all keys, or of a statement's route.
     pub first: u32,
     pub rows: u16,
 }

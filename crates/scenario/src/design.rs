@@ -14,7 +14,7 @@ use super::schema::{
 };
 use crate::kind::Kind;
 use crate::kind::section::Section;
-pub use crate::kind::variants::Content;
+pub use crate::kind::table::Content;
 use std::collections::BTreeMap;
 use std::ops::Range;
 

@@ -8,7 +8,7 @@ use super::schema::{MachineSection, PlacementSection, SyncPolicy, lognormal};
 use super::service_schema::{ModelMode, Stored};
 use super::sql_schema::{CircuitBreakerSection, RetriesSection};
 use super::traffic_schema::{AutoscalingSection, RateLimitSection};
-pub use crate::kind::variants::PartSection;
+pub use crate::kind::table::PartSection;
 use crate::meaning::{Meaning, Operations};
 use faultline_engine::Distribution;
 pub use faultline_front::settings::{Balancing, Caching, PublishAcks};

@@ -25,8 +25,6 @@ pub enum AdminOperation {
     Replace,
 }
 
-impl AdminOperation {}
-
 /// The kind and parameters of a fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, Settings, strum_macros::IntoStaticStr)]
 #[cfg_attr(not(target_arch = "wasm32"), derive(schemars::JsonSchema))]

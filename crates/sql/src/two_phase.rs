@@ -17,33 +17,29 @@ const DECISIONS_MAX: usize = 1 << 20;
 /// The shard that decides a two-phase commit, and its epoch when the transaction ran there. A primary of an
 /// older epoch must not answer for the transaction.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Decider {
-    pub shard: u16,
-    pub epoch: u32,
+pub enum Decider {
+    Shard {
+        shard: u16,
+        epoch: u32,
+    },
+    /// A query proxy, in textbook two-phase commit.
+    Proxy(NodeId),
 }
 
 impl Decider {
-    /// The sentinel value of `shard` which means that a query proxy decides the two-phase commit. `epoch`
-    /// then holds the proxy's node id.
-    const PROXY: u16 = u16::MAX;
-
-    pub fn of_proxy(proxy: NodeId) -> Decider {
-        Decider { shard: Decider::PROXY, epoch: proxy.0.into() }
-    }
-
-    /// Returns the query proxy that decides the outcome, in textbook two-phase commit.
-    pub fn proxy(self) -> Option<NodeId> {
-        (self.shard == Decider::PROXY).then_some(NodeId(self.epoch as u16))
-    }
-
-    /// Encodes the shard or query proxy that decides a two-phase commit as one word, for the `after` field of
-    /// a prepare request.
+    /// Encodes it as the operand of a prepare request, [`Request::after`](faultline_workload::operation::Request::after).
     pub fn to_word(self) -> u64 {
-        u64::from(self.shard) << 32 | u64::from(self.epoch)
+        match self {
+            Decider::Shard { shard, epoch } => u64::from(shard) << 32 | u64::from(epoch),
+            Decider::Proxy(proxy) => u64::from(u16::MAX) << 32 | u64::from(proxy.0),
+        }
     }
 
     pub fn of_word(word: u64) -> Decider {
-        Decider { shard: (word >> 32) as u16, epoch: word as u32 }
+        match (word >> 32) as u16 {
+            u16::MAX => Decider::Proxy(NodeId(word as u16)),
+            shard => Decider::Shard { shard, epoch: word as u32 },
+        }
     }
 }
 

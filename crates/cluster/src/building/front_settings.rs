@@ -174,8 +174,8 @@ fn semantics(plan: &Plan, wire: &Wire) -> Semantics {
     }
 }
 
-/// Returns the producer settings for publishing to a log, with `timeout` as the delivery timeout. The rest
-/// are Kafka's defaults: batches linger for 5 ms, and with `acks=all` retries are idempotent.
+/// Returns the producer settings for publishing to a log, with `timeout` as the delivery timeout. As in
+/// Kafka, retries are idempotent with `acks=all`.
 pub(super) fn publishing(
     plan: &Plan,
     wire: &Wire,

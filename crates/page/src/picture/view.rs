@@ -380,7 +380,7 @@ fn weak_spots(picture: &Cards, nodes: &[u16]) -> Html {
     html! { { for nodes.iter().filter_map(tag) } }
 }
 
-/// Returns the nodes that should have a card where most are ticks.
+/// Returns the nodes that keep a card when a large store draws its other nodes as small marks.
 fn focus(now: &ClusterNow) -> Vec<u16> {
     run_state::focus(&now.key, &now.numbers, &now.struck)
 }

@@ -6,7 +6,7 @@
 mod declare;
 pub(crate) mod section;
 mod spec;
-mod table;
+pub(crate) mod table;
 
 use crate::meaning::meanings;
 use serde_json::Value;
@@ -14,11 +14,6 @@ use spec::Class;
 pub use spec::{Count, Shape, Spec};
 use std::fmt;
 pub use table::Kind;
-
-/// Types that are defined here but exported from `design` and `schema`.
-pub(crate) mod variants {
-    pub use super::table::{Content, PartSection};
-}
 
 /// Formats the kind by its name in scenario files.
 impl fmt::Display for Kind {

@@ -225,11 +225,13 @@ impl MySql {
         };
         self.note_overdue(id, ctx);
         self.inquire_later(id, ctx);
-        if let Some(proxy) = decider.proxy() {
-            return ctx.send(proxy, SqlMessage::Inquire { transaction: id, epoch: 0 });
-        }
-        for node in &self.settings.first_map.shards[usize::from(decider.shard)].nodes {
-            ctx.send(*node, SqlMessage::Inquire { transaction: id, epoch: decider.epoch });
+        match decider {
+            Decider::Proxy(proxy) => ctx.send(proxy, SqlMessage::Inquire { transaction: id, epoch: 0 }),
+            Decider::Shard { shard, epoch } => {
+                for node in &self.settings.first_map.shards[usize::from(shard)].nodes {
+                    ctx.send(*node, SqlMessage::Inquire { transaction: id, epoch });
+                }
+            }
         }
     }
 

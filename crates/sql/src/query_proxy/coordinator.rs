@@ -223,8 +223,8 @@ impl QueryProxy {
     ) {
         let Participant { shard, epoch, .. } = self.coordinated(id).decider();
         let decider = match self.across_shards() {
-            AcrossShards::TextbookTwoPhase => Decider::of_proxy(ctx.id()),
-            _ => Decider { shard, epoch },
+            AcrossShards::TextbookTwoPhase => Decider::Proxy(ctx.id()),
+            _ => Decider::Shard { shard, epoch },
         };
         let round = self.round(id);
         (round.sent, round.awaited) = (kind, shards.len());
