@@ -29,7 +29,10 @@ fn quest(case: &Value, front: &str, has_mistake: bool, seed: u64) -> SearchReque
     let (mut parts, mut wires) = match front {
         "none" => (json!({}), json!([["app", "db"]])),
         "cache" => (json!({"memory": {"cache": {}}}), json!([["app", "memory"], ["app", "db"]])),
-        "queue" => (json!({"channel": {"queue": {}}, "workers": {"workers": {}}}), through_channel),
+        "queue" => (
+            json!({"channel": {"queue": {"deliveries_max": 0}}, "workers": {"workers": {}}}),
+            through_channel,
+        ),
         _ => (json!({"channel": {"event_log": {}}, "workers": {"workers": {}}}), through_channel),
     };
     wires.as_array_mut().expect("a list").insert(0, json!(["people", "app"]));
