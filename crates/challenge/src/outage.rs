@@ -65,15 +65,9 @@ fn too_few_answers(story: &Value, figures: &Value) -> Option<String> {
 /// Names the first change that the task does not allow.
 fn forbidden_change(story: &Value, original: &Scenario, shown: &Scenario, cluster: usize) -> Option<String> {
     let (before, now) = (&original.workload, &shown.workload);
-    // How the application asks, and how long it waits, are part of the design.
-    let traffic = WorkloadSection {
-        requests: before.requests.clone(),
-        data: before.data.clone(),
-        timeout_ms: before.timeout_ms,
-        in_flight_max: before.in_flight_max,
-        rate_per_s: before.rate_per_s,
-        ..now.clone()
-    };
+    // How long and for how many requests clients wait is part of the design.
+    let WorkloadSection { timeout_ms, in_flight_max, rate_per_s, .. } = *before;
+    let traffic = WorkloadSection { timeout_ms, in_flight_max, rate_per_s, ..now.clone() };
     let changes = [
         (now.rate_per_s < before.rate_per_s, text!("outage.changed.load", rate = before.rate_per_s)),
         (traffic != *before, text!("outage.changed.traffic").to_string()),
@@ -88,15 +82,20 @@ fn forbidden_change(story: &Value, original: &Scenario, shown: &Scenario, cluste
             text!("outage.changed.network").to_string(),
         ),
     ];
-    let section = |scenario: &Scenario, cluster: usize, part: &str| {
-        let design = serde_json::to_value(scenario.clusters.get(cluster)?).ok()?;
-        design["design"]["parts"][part].as_object()?.values().next().cloned()
+    let sections = |scenario: &Scenario, cluster: usize| {
+        let design = serde_json::to_value(scenario.clusters.get(cluster)).unwrap_or_default();
+        let parts = design["design"]["parts"].as_object().into_iter().flatten();
+        Vec::from_iter(
+            parts.filter_map(|(key, part)| Some((key.clone(), part.as_object()?.values().next()?.clone()))),
+        )
     };
     let exceeded = |limit: &Value| {
-        let (part, setting) = limit["part"].as_str().zip(limit["setting"].as_str())?;
-        let (before, now) = section(original, 0, part).zip(section(shown, cluster, part))?;
-        let part = name(before["name"].as_str()?).to_string();
-        (now[setting].as_f64()? > before[setting].as_f64()?).then(|| text!("outage.changed.larger", part))
+        let (key, before) = sections(original, 0).into_iter().find(|(key, _)| limit["part"] == *key)?;
+        let (setting, title) = (limit["setting"].as_str()?, before["name"].as_str()?);
+        let mut same =
+            sections(shown, cluster).into_iter().filter(|(own, now)| *own == key || now["name"] == title);
+        same.any(|(_, now)| now[setting].as_f64() > before[setting].as_f64())
+            .then(|| text!("outage.changed.larger", part = name(title)))
     };
     let change = changes.into_iter().find_map(|(is_changed, change)| is_changed.then_some(change));
     change.or_else(|| items(&story["no_larger"]).find_map(exceeded))

@@ -22,7 +22,8 @@ fn judged(name: &str, design: usize, edits: &[(&str, Value)]) -> (Outcome, Strin
     shown["checks"] = story.get("checks").unwrap_or(&original["checks"]).clone();
     shown["clusters"] = json!([original["clusters"][design]]);
     for (pointer, value) in edits {
-        *shown.pointer_mut(pointer).expect(pointer) = value.clone();
+        let (parent, field) = pointer.rsplit_once('/').unwrap();
+        shown.pointer_mut(parent).expect(pointer)[field] = value.clone();
     }
     let [original, shown] = [original, shown].map(|scenario| parse(&scenario.to_string()).unwrap());
     let mut session = Session::open(shown.clone(), None, Vec::new(), None).unwrap();
@@ -57,6 +58,8 @@ fn the_fix_meets_the_goal() {
 
 #[test]
 fn a_run_that_is_no_longer_the_outage_misses_the_goal_with_the_reason() {
+    let mut only_reads = read("scenarios/twilio-2013.json")["workload"].take();
+    (only_reads["data"], only_reads["requests"]) = (json!({"b": {}}), json!({"look": {"steps": ["read b"]}}));
     for (name, pointer, value, reason) in [
         (
             "slack-2016",
@@ -67,6 +70,7 @@ fn a_run_that_is_no_longer_the_outage_misses_the_goal_with_the_reason() {
         ("discord-2023", "/workload/rate_per_s", json!(100), "this run has fewer"),
         ("discord-2023", "/workload/timeout_ms", json!(90), "the task needs 98 %"),
         ("gitlab-2017", "/workload/timeout_ms", json!(1), "the task needs 70 %"),
+        ("twilio-2013", "/workload", only_reads, "the traffic is not"),
         ("slack-2016", "/workload/reads", json!(1), "the traffic is not"),
         ("slack-2016", "/faults/0/for_ms", json!(1_000), "a fault of the outage"),
         ("slack-2016", "/duration_ms", json!(9_000), "shorter than the outage"),

@@ -86,12 +86,7 @@ impl Sheet {
         let sheet = if is_submission(text) {
             Submission::parse(text).map(|submission| plan_sheet::grade(file, &submission, catalog))
         } else {
-            HandIn::parse(text).map(|hand_in| match catalog.is_set(&hand_in.lesson) {
-                true => Sheet::of_hand_in(file, &hand_in, catalog),
-                false => {
-                    Sheet::refused_for(file, text, Note::UnsetLesson { lesson: printable(&hand_in.lesson) })
-                }
-            })
+            HandIn::parse(text).map(|hand_in| Sheet::of_hand_in(file, &hand_in, catalog))
         };
         sheet.unwrap_or_else(|error| Sheet::refused_for(file, text, error.into()))
     }
@@ -112,6 +107,13 @@ impl Sheet {
             }),
         );
         match catalog.grade(hand_in) {
+            // What counts is the lesson that was found, and not the name that the file claims.
+            Ok(Marked { by, .. })
+                if !catalog.is_set(&by.name)
+                    && !(catalog.is_set(&hand_in.lesson) && catalog.asks_as(&hand_in.lesson, hand_in)) =>
+            {
+                sheet.set_problem(Some(Note::UnsetLesson { lesson: by.name.clone() }));
+            }
             Ok(Marked { grade, by, asks_the_same }) => {
                 sheet.is_proven = asks_the_same && grade.is_proven();
                 sheet.add_notes(grade.other_behaviour.map(Note::english));
