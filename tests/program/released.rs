@@ -46,7 +46,9 @@ fn opened(kept: &Value) -> Option<Session> {
     let link = kept["link"].as_str().expect("a link");
     let (shared, behaviour) =
         ShareLink::decode_as_made(link).unwrap_or_else(|error| panic!("{kept}: {error}"));
-    let (mut session, remark) = sharing::open(link).unwrap_or_else(|error| panic!("{kept}: {error}"));
+    let (mut session, remark) =
+        sharing::open_with(link, |run| Session::open(run.scenario, Some(run.seed), run.commands, None))
+            .unwrap_or_else(|error| panic!("{kept}: {error}"));
     let at = shared.at.expect("it says where the run stood");
     session.run_until(at);
     assert_eq!((session.now(), session.commands()), (at, &shared.commands[..]), "{}", kept["scenario"]);

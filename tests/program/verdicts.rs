@@ -152,24 +152,15 @@ fn faults_outlast_a_slow_failover_or_the_search_is_undecided() {
 
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
-fn what_harden_calls_held_survives_other_seeds_and_a_narrow_margin_gets_its_fix() {
-    let model = input("28-model.json");
-    for (name, promises, faults) in [
-        ("28-held-and-then-broken.json", &["p99-below:600ms"][..], model.as_str()),
-        ("29-undecided-too-early.json", &["no-acknowledged-write-lost", "answered:95%"], "one-crash"),
-    ] {
-        let scratch = Scratch::new(name);
-        let (design, fixed) = (input(name), scratch.path("fixed.json"));
-        let mut arguments = vec!["harden", &design, "--faults", faults, "--out", &fixed];
-        arguments.extend(promises.iter().flat_map(|promise| ["--promise", promise]));
-        let output = faultline(&arguments);
-        assert_eq!(out(&output).matches("It held against").count(), promises.len(), "{}", out(&output));
-        for (promise, seed) in promises.iter().flat_map(|promise| ["2", "3", "4"].map(|seed| (promise, seed)))
-        {
-            let output =
-                faultline(&["break", &fixed, "--promise", promise, "--faults", faults, "--seed", seed]);
-            assert!(output.status.success(), "{name}, seed {seed}: {}", out(&output));
-        }
+fn a_narrow_margin_gets_its_fix_which_survives_other_seeds() {
+    let scratch = Scratch::new("narrow-margin");
+    let (design, fixed) = (input("29-undecided-too-early.json"), scratch.path("fixed.json"));
+    let flags = ["--promise=no-acknowledged-write-lost", "--promise=answered:95%", "--faults=one-crash"];
+    let output = faultline(&[&["harden", &design, "--out", &fixed], &flags[..]].concat());
+    assert_eq!(out(&output).matches("It held against").count(), 2, "{}", out(&output));
+    for (promise, seed) in flags[..2].iter().flat_map(|promise| ["2", "3", "4"].map(|seed| (promise, seed))) {
+        let output = faultline(&["break", &fixed, promise, flags[2], "--seed", seed]);
+        assert!(output.status.success(), "seed {seed}: {}", out(&output));
     }
 }
 
@@ -199,7 +190,7 @@ fn a_frozen_postgresql_primary_acknowledges_writes_until_its_agent_stops_it() {
 
 #[test]
 fn light_traffic_retention_and_dead_letters_hide_no_loss() {
-    for name in ["light-traffic", "short-retention", "dead-letters"] {
+    for name in ["light-traffic", "short-retention", "dead-letters", "rare-writes"] {
         let flags = ["--promise", "no-acknowledged-write-lost", "--faults", "one-crash"];
         let found = json_for("harden", &file(name), &flags);
         assert!(

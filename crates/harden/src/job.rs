@@ -234,11 +234,14 @@ fn is_near_miss(promise: Promise, status: &PromiseStatus, run: &ClusterRun) -> b
             (None, Promise::BackWithin { ms } | Promise::NeverOlderThan { ms }) => {
                 status.amount > NEAR_MISS_SHARE * ms
             }
-            // No answer was too slow in this run, but the slowest were close.
+            // No answer was too slow in this run, but one would be if it had to wait twice as long. Or the run has so
+            // few requests that a count of zero does not rule out a mean of three, which a budget below ten cannot bear.
             (None, Promise::P99Below { ms }) => {
-                let (recorder, close) =
-                    (run.drained().recorder(), SimDuration::from_ms_f64(NEAR_MISS_SHARE * ms));
-                recorder.reads.count_above(close) + recorder.writes.count_above(close) > 0
+                let (recorder, close) = (run.drained().recorder(), SimDuration::from_ms_f64(ms / 2.0));
+                let is_close = |kind: &&faultline_measure::latency::Latencies| {
+                    kind.count_above(close) > 0 || (1..1_000).contains(&kind.count())
+                };
+                [&recorder.reads, &recorder.writes].iter().any(is_close)
             }
             (None, _) => false,
         }

@@ -4,10 +4,11 @@ use crate::job::{DEVIATIONS, Judged, Outcome, Spot, Task, Trial};
 use crate::queue::{Pending, Queue};
 use crate::report::{Progress, Step};
 use crate::request::Request;
+use faultline_engine::random::mix;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
-use faultline_search::Schedule;
+use faultline_search::{Schedule, descent::fingerprint};
 use faultline_texts::text;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -207,7 +208,11 @@ impl Tester {
         let mut seeds = 0;
         for total in stages.iter().copied() {
             let tasks = (seeds + 1..=total).rev().map(|step| {
-                let mut task = self.task(scenario, target, &trial.faults, trial.seed.wrapping_add(step));
+                // The harm depends on where a fault falls between two periodic checks, so each rerun has another phase.
+                let (mut faults, later_ms) =
+                    (trial.faults.clone(), mix(step ^ fingerprint(&trial.faults)) % 1_000);
+                faults.iter_mut().for_each(|fault| fault.at_ms += later_ms as f64);
+                let mut task = self.task(scenario, target, &faults, trial.seed.wrapping_add(step));
                 // Counts are compared across runs, so all runs need the same length.
                 if let Task::Try { is_whole, .. } = &mut task {
                     *is_whole = true;

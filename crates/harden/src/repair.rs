@@ -141,8 +141,7 @@ impl Repairer {
 
     async fn repair(mut self, mut obstacles: Vec<Obstacle>) -> Verdict {
         let request = self.tester.request.clone();
-        let timeout_ms = request.scenario.workload.timeout_ms;
-        let mut list = FixList::new(request.design(), timeout_ms, request.promises.clone());
+        let mut list = FixList::new(request.design(), request.deadline_ms(), request.promises.clone());
         self.step(Step::TryingAll);
 
         let mut is_minimal = false;

@@ -101,7 +101,14 @@ impl Request {
     }
 
     pub(crate) fn design_with(&self, changes: &[Change]) -> Design {
-        apply(&self.design(), changes, self.scenario.workload.timeout_ms)
+        apply(&self.design(), changes, self.deadline_ms())
+    }
+
+    /// Returns the time by which fixes size their time-outs: the users' own, or down to half of it for a promise of speed.
+    pub(crate) fn deadline_ms(&self) -> f64 {
+        let timeout_ms = self.scenario.workload.timeout_ms;
+        let limit = |promise: &Promise| if let Promise::P99Below { ms } = promise { *ms } else { timeout_ms };
+        self.promises.iter().map(limit).fold(timeout_ms, f64::min).max(timeout_ms / 2.0)
     }
 
     /// Returns the changes that `is_wanted` accepts, except those whose target part would have been added or

@@ -52,7 +52,7 @@ impl Plan {
 
     /// Returns the job for the fault-free run. The seed chooses the time range in which messages are traced.
     pub fn calm(&mut self, setup: &SearchSetup) -> Job {
-        let look_ms = libm::floor(setup.from_ms * (1.0 + self.rng.unit() / 2.0));
+        let look_ms = libm::floor(setup.from_ms + setup.from_ms.min(setup.usual_ms) * self.rng.unit() / 2.0);
         Job::Try { faults: Vec::new(), look_ms: self.is_guided.then_some(look_ms), is_whole: true }
     }
 

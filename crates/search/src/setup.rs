@@ -92,10 +92,11 @@ impl SearchSetup {
             Directory::new(&request.scenario, &design, seats(&design, &request.scenario.workload));
         let operations = super::operations::planned(&request.scenario.faults, &directory);
         let begins = || operations.iter().map(|operation| operation.at_ms);
+        let warm_ms = written_by_ms(&request.scenario.workload);
         let (from_ms, until_ms) = match aftermath_ms {
             Some(_) => (
-                begins().reduce(f64::min).map_or(0.0, |first| first - WARM_UP_MS).max(WARM_UP_MS),
-                begins().fold(WARM_UP_MS, f64::max) + ROOM_MS + model.usual_longest_ms(),
+                begins().reduce(f64::min).map_or(warm_ms, |first| first - WARM_UP_MS).max(WARM_UP_MS),
+                begins().fold(warm_ms, f64::max) + ROOM_MS + model.usual_longest_ms(),
             ),
             None => (
                 WARM_UP_MS.min(libm::floor(own_ms / 5.0)),
@@ -388,4 +389,14 @@ fn not_spared(
     let left = all
         .filter(|node| (model.only.is_empty() || is_in(&model.only, *node)) && !is_in(&model.spare, *node));
     Ok(left.map(|node| NodeId(node as u16)).collect())
+}
+
+/// Returns a warm-up time, of at most five minutes, in which the rarest kind of data gets five writes. Before its
+/// first write, a store has nothing to lose.
+fn written_by_ms(workload: &faultline_scenario::schema::WorkloadSection) -> f64 {
+    let shares = || workload.data.values().map(|kind| kind.share).filter(|share| *share > 0.0);
+    let rarest = shares().reduce(f64::min).map_or(1.0, |least| least / shares().sum::<f64>());
+    let per_s = workload.rate_per_s * (1.0 - workload.reads) * rarest;
+    let is_known = per_s > 0.0 && workload.requests.is_empty();
+    if is_known { libm::ceil(5e3 / per_s).clamp(WARM_UP_MS, 300e3) } else { WARM_UP_MS }
 }

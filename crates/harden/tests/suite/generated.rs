@@ -143,11 +143,10 @@ fn one_pause(file: &Value, promises: &[&str]) -> Request {
 }
 
 #[test]
-fn what_held_survives_a_pause_that_ends_just_before_a_timer() {
-    assert_eq!(
-        failure(one_pause(&faultline_test_runs::input("verdicts/28-held-and-then-broken"), &[FAST])),
-        None
-    );
+fn a_pause_that_ends_just_before_a_time_out_is_found_though_few_requests_meet_it() {
+    let asked = one_pause(&faultline_test_runs::input("verdicts/28-held-and-then-broken"), &[FAST]);
+    let left = failure(asked).expect("a paused load balancer holds requests back");
+    assert!(left.contains("Load balancer") && left.contains("Breaks a promise"), "{left}");
 }
 
 #[test]
