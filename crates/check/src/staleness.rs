@@ -76,8 +76,6 @@ pub struct Stale {
 /// last-write-wins.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shadowed {
-    /// Whether the write in `by` is a delete.
-    pub by_delete: bool,
     /// Whether any of the earlier writes with a higher version, not only `by`, came from the lost write's client.
     pub by_own: bool,
     /// Of the earlier writes with a higher version, the one that was acknowledged last.
@@ -139,7 +137,7 @@ impl AcknowledgedWrites {
         for other in writes.iter() {
             if other.completed < write.invoked && other.content.is_newer_than(&write.result) {
                 let by_own = is_of(other, write) || shadowed.is_some_and(|before| before.by_own);
-                shadowed = Some(Shadowed { by_delete: other.is_delete, by_own, by: other.witness() });
+                shadowed = Some(Shadowed { by_own, by: other.witness() });
             }
         }
         if writes.len() == WRITES_REMEMBERED {

@@ -168,12 +168,6 @@ pub struct Touched {
     pub duplicated: u64,
 }
 
-impl Touched {
-    pub fn total(&self) -> u64 {
-        self.stopped + self.delayed + self.duplicated
-    }
-}
-
 /// A fault that has begun and has not been lifted.
 #[derive(Clone)]
 pub struct ActiveFault<C> {

@@ -118,12 +118,6 @@ impl Default for Driver {
 
 impl Driver {
     pub fn new() -> Driver {
-        Driver::with_traffic_reader(read_traffic)
-    }
-
-    /// Creates a driver with another parser of recorded traffic. The page starts without the real parser,
-    /// and [sets](Self::set_traffic_reader) it when a message [needs](Self::needs_traffic_reader) it.
-    pub fn with_traffic_reader(read_traffic: TrafficReader) -> Driver {
         Driver { extensions: Some(Extensions::ALL), ..Driver::without_extensions(read_traffic) }
     }
 

@@ -9,12 +9,8 @@ use faultline_texts::{text, with_readable_error};
 /// An opened run, with an optional notice for the user, such as a different simulator version.
 pub type OpenedRun = (Session, Option<String>);
 
-/// Opens the run in a share link. The error is a message for the user.
-pub fn open(link: &str) -> Result<OpenedRun, String> {
-    open_with(link, |run| Session::open(run.scenario, Some(run.seed), run.commands, None))
-}
-
-pub(crate) fn open_with(
+/// Opens the run in a share link with `open`. The error is a message for the user.
+pub fn open_with(
     link: &str,
     open: impl FnOnce(ShareLink) -> Result<Session, ScenarioError>,
 ) -> Result<OpenedRun, String> {

@@ -194,7 +194,7 @@ fn time_says_which_write_is_newer_and_where_they_overlap_the_cluster_does() {
     let mut skewed = acknowledged(&[(10, 9)]);
     let late = done(2, 20, OperationKind::Write, 7, OperationId::new(1, 20).0, 3);
     let shadowed = skewed.write(&late, SimTime(25)).expect("it is lost at birth");
-    assert!(!shadowed.by_delete && !shadowed.by_own);
+    assert!(!shadowed.by_own);
     assert!(
         skewed.read(&read_of(3, 50, 10, 9), &[]).is_some(),
         "what a user would call the newest is missed"

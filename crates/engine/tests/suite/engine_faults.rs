@@ -919,7 +919,7 @@ fn a_fault_that_touched_nothing_says_so_and_is_gone_once_lifted() {
         lab.run_until_ms(1_000);
         let lifted = lab.lift(fault);
         assert_eq!(lifted, touched(0, 0, 0), "{name}");
-        assert_eq!(lifted.total(), 0);
+        assert_eq!(lifted, Default::default());
         assert_eq!(lab.world.lift_fault(fault, &mut |_, _, _| {}), None, "{name} is lifted once");
         assert!(lab.world.active_faults().is_empty());
     }

@@ -882,17 +882,11 @@ fn draw_fault(dice: &mut Dice, checked: &Checked, hit: u16) -> (u64, u64, FaultK
 /// Runs the world while injecting and lifting the given faults in time order.
 fn suffer(checked: &mut Checked, faults: Vec<(u64, u64, FaultKind<Say>)>) {
     let mut active: Vec<Option<FaultId>> = vec![None; faults.len()];
-    let mut moments: Vec<(u64, usize, bool)> = Vec::new();
-    for (fault, (begins, ends, _)) in faults.iter().enumerate() {
-        moments.extend([(*begins, fault, true), (*ends, fault, false)]);
-    }
-    moments.sort_unstable_by_key(|(at, fault, begins)| (*at, *fault, !begins));
-    for (at, fault, begins) in moments {
+    for (at, fault) in faultline_test_worlds::fault_moments(&faults) {
         checked.run_until_ms(at);
-        if begins {
-            active[fault] = Some(checked.begin(faults[fault].2.clone()));
-        } else if let Some(id) = active[fault].take() {
-            checked.lift(id);
+        match active[fault].take() {
+            Some(id) => checked.lift(id),
+            None => active[fault] = Some(checked.begin(faults[fault].2.clone())),
         }
         checked.check();
     }
