@@ -106,12 +106,10 @@ impl Sheet {
                 student: format!("{:.STUDENT_CHARS_MAX$}", printable(name)),
             }),
         );
+        let is_set_as_named = || catalog.is_set(&hand_in.lesson) && catalog.asks_as(&hand_in.lesson, hand_in);
         match catalog.grade(hand_in) {
             // What counts is the lesson that was found, and not the name that the file claims.
-            Ok(Marked { by, .. })
-                if !catalog.is_set(&by.name)
-                    && !(catalog.is_set(&hand_in.lesson) && catalog.asks_as(&hand_in.lesson, hand_in)) =>
-            {
+            Ok(Marked { by, .. }) if !(catalog.is_set(&by.name) || is_set_as_named()) => {
                 sheet.set_problem(Some(Note::UnsetLesson { lesson: by.name.clone() }));
             }
             Ok(Marked { grade, by, asks_the_same }) => {
