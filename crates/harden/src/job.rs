@@ -234,8 +234,8 @@ fn is_near_miss(promise: Promise, status: &PromiseStatus, run: &ClusterRun) -> b
             (None, Promise::BackWithin { ms } | Promise::NeverOlderThan { ms }) => {
                 status.amount > NEAR_MISS_SHARE * ms
             }
-            // No answer was too slow in this run, but one would be if it had to wait twice as long. Or the run has so
-            // few requests that a count of zero does not rule out a mean of three, which a budget below ten cannot bear.
+            // No answer was too slow. It is still a near miss if one took over half the limit, or if there were under
+            // 1,000 requests: p99 then allows fewer than ten slow ones, and another seed can exceed that by chance.
             (None, Promise::P99Below { ms }) => {
                 let (recorder, close) = (run.drained().recorder(), SimDuration::from_ms_f64(ms / 2.0));
                 let is_close = |kind: &&faultline_measure::latency::Latencies| {
