@@ -27,9 +27,14 @@ async function openShop() {
   return opened;
 }
 
+/** Waits until `look` gives `expected` twice in a row. One look can mix the page before a change with the page after it. */
 async function comesTo(look, expected) {
-  for (let tries = 0; tries < 200 && !isDeepStrictEqual(await look(), expected); tries += 1) await delay(50);
-  assert.deepEqual(await look(), expected);
+  let seen = [];
+  for (let tries = 0; tries < 200 && !isDeepStrictEqual(seen, [expected, expected]); tries += 1) {
+    if (tries > 0) await delay(50);
+    seen = [await look(), await look()];
+  }
+  assert.deepEqual(seen, [expected, expected]);
 }
 
 test("several parts are selected, moved, copied and removed together, and a box cuts nothing", long, async () => {
@@ -149,7 +154,7 @@ test("edits and faults have one history, which survives a reload", async () => {
   const state = async () => [await page.locator(".fault-list li").count(), (await partNames(page)).length];
   await partIn(page, "Database").press("Enter");
   await press(page, "Crash its machine");
-    await partIn(page, "Service").click();
+  await partIn(page, "Service").click();
   // The worst moment for a reload: the board has just been stored, and nothing is stored after it.
   await page.evaluate(() => {
     const { setItem } = Storage.prototype;
