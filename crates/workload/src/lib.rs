@@ -22,6 +22,7 @@ mod region_health;
 pub mod route;
 pub mod sampling;
 pub mod shape;
+pub mod statement;
 pub mod statements;
 pub mod steps;
 pub mod sums;

@@ -1,0 +1,73 @@
+//! What a statement gives back.
+
+use crate::program::Schema;
+use crate::value::{Row, bytes_of};
+use std::fmt;
+use std::rc::Rc;
+
+/// An error that a simulated server reports. Like a real server's, its message is in English.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SqlError {
+    /// The SQLSTATE. Empty for CQL, which has none.
+    pub state: &'static str,
+    pub message: String,
+}
+
+impl fmt::Display for SqlError {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        out.write_str(&self.message)
+    }
+}
+
+/// The result of a statement that succeeded.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Output {
+    /// The names of the returned columns. `None` if the statement returns no rows.
+    pub columns: Option<Rc<[String]>>,
+    pub rows: Vec<Row>,
+    /// The number of rows that the statement wrote, as its server counts them. `None` if it counts none.
+    pub affected: Option<u64>,
+    /// The id that a sequence gave to the first inserted row.
+    pub generated_id: Option<i64>,
+}
+
+/// What the stores did for a statement.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Work {
+    /// The calls that reached a shard or a replica.
+    pub calls: u32,
+    pub rows_examined: u64,
+    /// The rows and index entries that were written.
+    pub entries_written: u64,
+}
+
+impl Work {
+    pub fn add(&mut self, other: Work) {
+        self.calls = self.calls.saturating_add(other.calls);
+        self.rows_examined += other.rows_examined;
+        self.entries_written += other.entries_written;
+    }
+}
+
+/// A node's reply to a statement.
+#[derive(Clone, Debug)]
+pub struct Answer {
+    pub result: Result<Output, SqlError>,
+    pub work: Work,
+    /// The schema as the statement left it. Proxies learn of schema changes from it.
+    pub schema: Option<Rc<dyn Schema>>,
+}
+
+impl Answer {
+    pub fn new(result: Result<Output, SqlError>) -> Answer {
+        Answer { result, work: Work::default(), schema: None }
+    }
+
+    /// Returns the size of the reply's payload.
+    pub fn bytes(&self) -> u32 {
+        match &self.result {
+            Ok(output) => output.rows.iter().fold(0, |sum, row| sum.saturating_add(bytes_of(row))),
+            Err(error) => error.message.len() as u32,
+        }
+    }
+}

@@ -1,0 +1,197 @@
+//! Keys: values as bytes that sort as the values do.
+//!
+//! A key is the id of an index, followed by the values of its columns. Equal values have equal bytes, whatever their
+//! scale or letter case, so the same encoding serves for grouping, joining and choosing a shard. No value's bytes
+//! begin with `0xFF`, so a prefix followed by that byte is greater than every key with the prefix.
+
+use crate::time::DAY_US;
+use crate::value::{Collation, Value};
+use bigdecimal::{BigDecimal, RoundingMode, Signed, ToPrimitive, Zero};
+use std::rc::Rc;
+
+/// Identifies an index among all indexes of a database. A table has the id of its primary index.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct IndexId(pub u32);
+
+impl IndexId {
+    /// The index that holds the schema and the sequences.
+    pub const SYSTEM: IndexId = IndexId(0);
+
+    pub fn prefix(self) -> Vec<u8> {
+        self.0.to_be_bytes().to_vec()
+    }
+
+    /// Returns the key before all entries of the index.
+    pub fn start(self) -> Key {
+        Key::new(&self.prefix())
+    }
+
+    /// Returns the key after all entries of the index.
+    pub fn end(self) -> Key {
+        Key::after(&self.prefix())
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Key(Rc<[u8]>);
+
+const AFTER: u8 = 0xff;
+const PREFIX_BYTES: usize = size_of::<u32>();
+
+impl Key {
+    /// Creates a key from bytes that begin with an [index's prefix](IndexId::prefix).
+    pub fn new(bytes: &[u8]) -> Key {
+        assert!(bytes.len() >= PREFIX_BYTES, "a key begins with its index");
+        Key(bytes.into())
+    }
+
+    /// Returns the least key that is greater than all keys that begin with `prefix`.
+    pub fn after(prefix: &[u8]) -> Key {
+        Key::new(&[prefix, &[AFTER]].concat())
+    }
+
+    /// Returns the key of the schema.
+    pub fn schema() -> Key {
+        IndexId::SYSTEM.start()
+    }
+
+    /// Returns the key of a sequence.
+    pub fn sequence(id: u32) -> Key {
+        Key::new(&[IndexId::SYSTEM.prefix(), vec![1], id.to_be_bytes().to_vec()].concat())
+    }
+
+    pub fn bytes(&self) -> &[u8] {
+        &self.0
+    }
+
+    pub fn index(&self) -> IndexId {
+        IndexId(u32::from_be_bytes(*self.0.first_chunk().expect("a key begins with its index")))
+    }
+
+    /// Returns whether this is the [end](IndexId::end) of its index.
+    pub fn is_end(&self) -> bool {
+        self.0[PREFIX_BYTES..] == [AFTER]
+    }
+}
+
+/// How one column of an index or a sort is ordered.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Order {
+    pub collation: Collation,
+    pub is_descending: bool,
+    pub has_nulls_first: bool,
+}
+
+/// The first byte of a value. Tags stay between the two of `NULL`, also when they are inverted.
+mod tag {
+    pub const NULL_FIRST: u8 = 0x01;
+    pub const HUGE_NEGATIVE: u8 = 0x10;
+    pub const NUMBER: u8 = 0x11;
+    pub const HUGE_POSITIVE: u8 = 0x12;
+    pub const FLOAT: u8 = 0x13;
+    pub const OTHER: u8 = 0x20;
+    pub const NULL_LAST: u8 = 0xfe;
+}
+
+impl Order {
+    /// Appends the bytes of a value.
+    pub fn encode(self, value: &Value, out: &mut Vec<u8>) {
+        if value.is_null() {
+            return out.push(if self.has_nulls_first { tag::NULL_FIRST } else { tag::NULL_LAST });
+        }
+        let start = out.len();
+        encode(value, self.collation, out);
+        if self.is_descending {
+            invert(&mut out[start..]);
+        }
+    }
+}
+
+/// Returns the bytes of one value in ascending order.
+pub fn encoded(value: &Value, collation: Collation) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    encode(value, collation, &mut bytes);
+    bytes
+}
+
+/// Appends the bytes of a value in ascending order, with `NULL` last.
+pub fn encode(value: &Value, collation: Collation, out: &mut Vec<u8>) {
+    let other = |bytes: &[u8], out: &mut Vec<u8>| out.extend([tag::OTHER].iter().chain(bytes));
+    match value {
+        Value::Null => out.push(tag::NULL_LAST),
+        Value::Bool(truth) => other(&[u8::from(*truth)], out),
+        Value::Int(number) => {
+            out.push(tag::NUMBER);
+            out.extend(signed(*number));
+            out.push(0);
+        }
+        Value::Decimal(number) => encode_decimal(number, out),
+        Value::Real(number) => encode_float((*number).into(), out),
+        Value::Double(number) => encode_float(*number, out),
+        Value::Text(text) if collation == Collation::Binary => encode_bytes(text.as_bytes(), out),
+        Value::Text(text) => encode_bytes(&collation.sort_key(text), out),
+        Value::Json(text) => encode_bytes(text.as_bytes(), out),
+        Value::Bytes(bytes) => encode_bytes(bytes, out),
+        Value::Enum(position, _) => other(&position.to_be_bytes(), out),
+        Value::Date(days) => other(&signed(i64::from(*days).saturating_mul(DAY_US)), out),
+        Value::Time(micros, _) | Value::Timestamp(micros, _) => other(&signed(*micros), out),
+        Value::Interval(interval) => other(&(interval.length_us() ^ i128::MIN).to_be_bytes(), out),
+        Value::Uuid(bytes) => other(bytes, out),
+        Value::Array(values) => encode_all(values.iter(), collation, out),
+        Value::Map(pairs) => encode_all(pairs.iter().flat_map(|(key, value)| [key, value]), collation, out),
+    }
+}
+
+fn signed(number: i64) -> [u8; 8] {
+    (number ^ i64::MIN).to_be_bytes()
+}
+
+fn invert(bytes: &mut [u8]) {
+    bytes.iter_mut().for_each(|byte| *byte = !*byte);
+}
+
+fn encode_all<'v>(values: impl Iterator<Item = &'v Value>, collation: Collation, out: &mut Vec<u8>) {
+    out.push(tag::OTHER);
+    values.for_each(|value| encode(value, collation, out));
+    out.push(0);
+}
+
+/// Escapes zero bytes, and ends with two bytes that sort before any content.
+fn encode_bytes(bytes: &[u8], out: &mut Vec<u8>) {
+    out.push(tag::OTHER);
+    for byte in bytes {
+        out.push(*byte);
+        if *byte == 0 {
+            out.push(1);
+        }
+    }
+    out.extend([0, 0]);
+}
+
+/// Encodes the floor, and then the digits of the remainder, so that a whole decimal has the bytes of an integer.
+fn encode_decimal(number: &BigDecimal, out: &mut Vec<u8>) {
+    let floor = number.with_scale_round(0, RoundingMode::Floor);
+    if let Some(floor) = floor.to_i64() {
+        out.push(tag::NUMBER);
+        out.extend(signed(floor));
+    } else {
+        out.push(if floor.is_negative() { tag::HUGE_NEGATIVE } else { tag::HUGE_POSITIVE });
+        let (start, digits) = (out.len(), floor.abs().to_plain_string());
+        out.extend((digits.len() as u32).to_be_bytes().into_iter().chain(digits.bytes()));
+        if floor.is_negative() {
+            invert(&mut out[start..]);
+        }
+    }
+    let remainder = number - floor;
+    if !remainder.is_zero() {
+        out.extend(remainder.normalized().to_plain_string().bytes());
+    }
+    out.push(0);
+}
+
+fn encode_float(number: f64, out: &mut Vec<u8>) {
+    // Adding zero turns -0 into 0. All NaNs are equal, and greater than every number.
+    let bits = if number.is_nan() { i64::MAX } else { (number + 0.0).to_bits() as i64 };
+    out.push(tag::FLOAT);
+    out.extend(signed(if bits < 0 { bits ^ i64::MAX } else { bits }));
+}

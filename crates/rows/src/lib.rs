@@ -1,0 +1,16 @@
+//! Typed rows, the ordered store that holds them, and the interface between nodes and statements.
+//!
+//! A [`value`] is one cell of a row. A [`key`] encodes values as bytes that sort as the values do. A node keeps its
+//! rows, index entries, sequences and schema under such keys in one [`store`], so that locks, logs and copies treat
+//! them all alike.
+//!
+//! Nodes know a statement only as a [`program`], which reads and writes through [`storage`] and gives an [`answer`].
+//! Parsers and evaluators implement that interface, and no protocol links them.
+
+pub mod answer;
+pub mod key;
+pub mod program;
+pub mod storage;
+pub mod store;
+pub mod time;
+pub mod value;
