@@ -94,6 +94,7 @@ impl DescribeMessage for Message {
             | Message::Response(_)
             | Message::Put(_)
             | Message::Got(_)
+            | Message::Answered(_)
             | Message::Steps(_)
             | Message::Stepped(_)
             | Message::Selected(_)
@@ -109,6 +110,7 @@ impl DescribeMessage for Message {
             Message::Put(put) => vec![put.request.id],
             Message::Response(response) => tracer.response(response.id),
             Message::Got(got) => vec![got.response.id],
+            Message::Answered(answered) => vec![answered.response.id],
             Message::Selected(selected) => vec![selected.response.id],
             Message::Steps(steps) => steps.0.iter().map(|step| step.id).collect(),
             Message::Stepped(stepped) if tracer.is_ending(stepped.id()) => tracer.response(stepped.id()),
@@ -143,6 +145,7 @@ impl DescribeMessage for Message {
             Message::Stepped(stepped) => {
                 stepped.0.iter().find_map(|response| reading.response(from, response))
             }
+            Message::Answered(answered) => reading.response(from, &answered.response),
             Message::Got(got) => {
                 let values = got.siblings.iter().filter_map(|sibling| Value::of(sibling, false)).collect();
                 Some(RowPayload { values, ..reading.response(from, &got.response)? })
@@ -176,6 +179,7 @@ impl DescribeMessage for Message {
             | Message::Response(_)
             | Message::Put(_)
             | Message::Got(_)
+            | Message::Answered(_)
             | Message::Steps(_)
             | Message::Stepped(_)
             | Message::Selected(_)

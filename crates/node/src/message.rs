@@ -29,6 +29,7 @@ use faultline_workload::operation::{
     Cause, Got, HEADER_BYTES, KeyId, Number, Outcome, Put, Request, Response, Selected,
 };
 use faultline_workload::route::Topology;
+use faultline_workload::statement::Answered;
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
 
@@ -61,6 +62,8 @@ pub enum Message {
     Refused(Rc<Message>),
     /// "Connection reset", sent by a machine when all connections to its previous process are gone.
     Reset,
+    /// A store's answer to a statement.
+    Answered(Answered),
 }
 
 impl Message {
@@ -90,6 +93,7 @@ impl EngineMessage for Message {
             | Message::Response(_)
             | Message::Put(_)
             | Message::Got(_)
+            | Message::Answered(_)
             | Message::Selected(_)
             | Message::Steps(_)
             | Message::Stepped(_)
@@ -111,6 +115,7 @@ impl EngineMessage for Message {
             Message::Request(_) | Message::Put(_) | Message::Steps(_) => CLASS_REQUEST,
             Message::Response(_)
             | Message::Got(_)
+            | Message::Answered(_)
             | Message::Selected(_)
             | Message::Stepped(_)
             | Message::Topology(_) => CLASS_RESPONSE,
@@ -149,6 +154,7 @@ impl EngineMessage for Message {
             }
             Message::Response(response)
             | Message::Got(Got { response, .. })
+            | Message::Answered(Answered { response, .. })
             | Message::Selected(Selected { response, .. }) => answer(response),
             Message::Stepped(stepped) => answer(stepped.last()),
             Message::Refused(refused) => failure(refused.tally().requests > 0),
@@ -180,6 +186,7 @@ impl EngineMessage for Message {
             }
             Message::Response(response)
             | Message::Got(Got { response, .. })
+            | Message::Answered(Answered { response, .. })
             | Message::Selected(Selected { response, .. })
             | Message::Sql(
                 QueryReply { response, .. } | ExecuteReply { response, .. } | Rows { response, .. },
@@ -204,7 +211,9 @@ impl EngineMessage for Message {
     fn bytes(&self) -> u32 {
         match self {
             Message::Request(request) => request_bytes(request),
-            Message::Response(response) => response_bytes(response),
+            Message::Response(response) | Message::Answered(Answered { response, .. }) => {
+                response_bytes(response)
+            }
             Message::Put(put) => put_bytes(put),
             Message::Got(got) => got_bytes(got),
             Message::Steps(Steps(steps, _)) => {
@@ -485,6 +494,7 @@ from_variants! {
     Message::Response(Response),
     Message::Put(Put),
     Message::Got(Got),
+    Message::Answered(Answered),
     Message::Topology(Rc<Topology>),
     Message::Heartbeat(Heartbeat),
     Message::Selected(Selected),

@@ -537,7 +537,10 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         Message::Request(_)
         | Message::Put(_)
         | Message::Steps(_)
-        | Message::Ring(RingMessage::Forward { .. }) => settings.coordinator_service.sample(stream),
+        | Message::Ring(RingMessage::Forward { .. } | RingMessage::Statement { .. }) => {
+            settings.coordinator_service.sample(stream)
+        }
+        Message::Ring(RingMessage::Cells(message)) => node.cell_service(message, stream),
         Message::Ring(RingMessage::Prepare { .. }) => settings.read_service.sample(stream),
         Message::Ring(RingMessage::Propose { .. } | RingMessage::StoreBatch { .. }) => {
             settings.write_service.sample(stream) + encryption.per_io

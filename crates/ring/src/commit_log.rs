@@ -1,10 +1,12 @@
 //! The commit log of a ring node: its records, and what a node finds on its disk when it starts.
 
+use super::cell_paxos::CellAcceptor;
 use super::hints::Hints;
 use super::paxos::Acceptor;
 use super::ring_status::RingStatuses;
 use super::row::Row;
 use super::storage::log_disk::{Change, LogDisk};
+use faultline_cells::fragment::Fragment;
 use faultline_engine::{DiskImage, Sparse};
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{KeyId, OperationId};
@@ -56,6 +58,14 @@ pub enum Content {
         owner: u16,
         stamp: u64,
     },
+    /// What a purge has left of a row of cells.
+    Replaced(Row),
+    CellAcceptor(CellAcceptor),
+    /// A batch of statements is added to the batchlog, or removed from it. The record's key is unused.
+    CellBatch {
+        id: OperationId,
+        update: Option<Box<Fragment>>,
+    },
 }
 
 /// The durable state of a ring node: synced rows, hints, logged batches and Paxos state.
@@ -70,6 +80,8 @@ pub struct RingDisk {
     pub acceptors: Sparse<Acceptor>,
     /// The log-structured store's files, which replace `rows`. `None` if rows are kept in memory.
     pub log: Option<LogDisk>,
+    pub(crate) cell_acceptors: BTreeMap<KeyId, CellAcceptor>,
+    pub(crate) cell_batches: BTreeMap<OperationId, Fragment>,
 }
 
 /// Merges the hints and the accepted Paxos value for `key` into `row`, and returns the result.
@@ -117,6 +129,10 @@ impl DiskImage for RingDisk {
             }
             Content::Batch(batch) => drop(self.batches.insert(batch.id(), batch)),
             Content::BatchDone(id) => drop(self.batches.remove(&id)),
+            Content::Replaced(row) => *self.rows.entry(key) = row,
+            Content::CellAcceptor(acceptor) => drop(self.cell_acceptors.insert(key, acceptor)),
+            Content::CellBatch { id, update: Some(update) } => drop(self.cell_batches.insert(id, *update)),
+            Content::CellBatch { id, update: None } => drop(self.cell_batches.remove(&id)),
             Content::Places(places) => self.places = Some(places),
             Content::Hint { owner, row } => {
                 self.hints.get_or_insert_with(Hints::default).put(owner, record.key, &row);

@@ -7,11 +7,14 @@
 //! - Requests: [`consistency`] levels, [`speculation`], [`hints`] and [`paxos`].
 //! - Data: a [`row`] is a register, a set of [`siblings`] or a [`counter`]. Rows are kept in memory or in
 //!   log-structured [`storage`], and adjacent rows can be read as a [`slice`].
+//! - CQL: a row can also hold the cells of many partitions. Statements add [`cell_message`] and [`cell_paxos`].
 //! - [`membership`]: [`gossip`] spreads each [`rumour`] over an [`overlay`], and a [`failure_detector`]
 //!   convicts peers.
 //! - Interfaces: [`message`], [`event`], [`timer`], [`commit_log`] and [`settings`].
 
 pub mod broadcasts;
+pub mod cell_message;
+pub mod cell_paxos;
 pub mod commit_log;
 pub mod consistency;
 pub mod counter;

@@ -1,5 +1,6 @@
 //! The messages between ring nodes, and the trait that a process needs in order to host a ring node.
 
+use super::cell_message::CellMessage;
 use super::commit_log::RingRecord;
 use super::event::RingEvent;
 use super::gossip_message::GossipMessage;
@@ -7,9 +8,11 @@ use super::ring_status::{PLACE_BYTES, RingStatuses};
 use super::row::Row;
 use super::slice::Slice;
 use super::timer::{RingTimer, RingToken};
+use faultline_cells::statement::Call;
 use faultline_engine::{DiskImage, NodeId, Process, Ticket, Transport};
 use faultline_workload::operation::{Got, HEADER_BYTES, KeyId, OperationId, Request, Response, Selected};
 use faultline_workload::route::Topology;
+use faultline_workload::statement::Answered;
 use faultline_workload::steps::Steps;
 use faultline_workload::version_vector::VersionVector;
 use std::rc::Rc;
@@ -162,6 +165,12 @@ pub enum RingMessage {
         rows: Rc<Vec<(KeyId, Row)>>,
         next: Option<KeyId>,
     },
+    /// A client's CQL statement, for any node. The reply is an [`Answered`], or a failed [`Response`].
+    Statement {
+        id: OperationId,
+        call: Rc<Call>,
+    },
+    Cells(Box<CellMessage>),
 }
 
 /// A request to stream rows, starting at `from_key`, for the ranges that one node takes over from another.
@@ -227,6 +236,9 @@ impl RingMessage {
             | RingMessage::Promise { .. }
             | RingMessage::Propose { .. }
             | RingMessage::Accepted { .. } => CLASS_PAXOS,
+            RingMessage::Statement { call, .. } if call.is_write => CLASS_WRITE_REQUEST,
+            RingMessage::Statement { .. } => CLASS_READ_REQUEST,
+            RingMessage::Cells(message) => message.class(),
         }
     }
 
@@ -266,6 +278,8 @@ impl RingMessage {
                     batch.0.iter().fold(0_u32, |sum, write| sum.saturating_add(40 + write.bytes))
                 }
                 RingMessage::BatchStored { .. } | RingMessage::RemoveBatch { .. } => 20,
+                RingMessage::Statement { call, .. } => 20 + call.bytes,
+                RingMessage::Cells(message) => message.bytes(),
             }
     }
 }
@@ -281,7 +295,7 @@ faultline_engine::trait_alias! {
     /// A process that can contain a ring node.
     pub trait RingHost = Process<
         Message: From<RingMessage> + From<Response> + From<Request> + From<Got> + From<Selected>
-            + From<Rc<Topology>>,
+            + From<Rc<Topology>> + From<Answered>,
         Timer: From<RingTimer>,
         Token: From<RingToken>,
         Output: From<RingEvent>,

@@ -3,10 +3,12 @@
 //! Merging is commutative, associative and idempotent (a join semilattice; Shapiro et al., "Conflict-free
 //! Replicated Data Types", SSS 2011). Replicas that have received the same writes therefore converge,
 //! regardless of order and duplicates. A register keeps its newest version, [`Siblings`] keeps all concurrent
-//! versions, and a [`Counter`] keeps each actor's latest shard.
+//! versions, and a [`Counter`] keeps each actor's latest shard. A [`Fragment`] keeps the newest version of
+//! each cell.
 
 use super::counter::Counter;
 use super::siblings::Siblings;
+use faultline_cells::fragment::Fragment;
 use faultline_engine::random::mix;
 use faultline_workload::operation::{Cell, Versioned};
 use std::rc::Rc;
@@ -18,6 +20,8 @@ pub enum Row {
     Register(Cell),
     Siblings(Rc<Siblings>),
     Counter(Rc<Counter>),
+    /// The CQL partitions of one token range. It is never empty.
+    Cells(Rc<Fragment>),
 }
 
 impl Default for Row {
@@ -27,6 +31,14 @@ impl Default for Row {
 }
 
 impl Row {
+    pub(crate) fn of_cells(fragment: Fragment) -> Row {
+        if fragment.is_empty() { Row::default() } else { Row::Cells(Rc::new(fragment)) }
+    }
+
+    pub(crate) fn into_cells(self) -> Option<Rc<Fragment>> {
+        if let Row::Cells(fragment) = self { Some(fragment) } else { None }
+    }
+
     /// Returns whether the row was never written.
     pub fn is_empty(&self) -> bool {
         matches!(self, Row::Register(cell) if cell.content.version == 0)
@@ -38,6 +50,7 @@ impl Row {
             (Row::Register(own), Row::Register(other)) => other.content.is_newer_than(&own.content),
             (Row::Siblings(own), Row::Siblings(other)) => own.lacks(other),
             (Row::Counter(own), Row::Counter(other)) => own.lacks(other),
+            (Row::Cells(own), Row::Cells(other)) => own.lacks(other),
             _ => self.is_empty() && !other.is_empty(),
         }
     }
@@ -50,11 +63,13 @@ impl Row {
         match (&mut *self, other) {
             (Row::Siblings(own), Row::Siblings(other)) => Rc::make_mut(own).merge(other),
             (Row::Counter(own), Row::Counter(other)) => Rc::make_mut(own).merge(other),
+            (Row::Cells(own), Row::Cells(other)) => Rc::make_mut(own).merge(other),
             _ => *self = other.clone(),
         }
     }
 
-    /// Returns the value that a reader sees: the newest version, or the counter's total.
+    /// Returns the value that a reader sees: the newest version, or the counter's total. Cells have no single
+    /// value.
     pub fn shown(&self) -> Cell {
         match self {
             Row::Register(cell) => *cell,
@@ -68,6 +83,7 @@ impl Row {
                 bytes: counter.bytes(),
                 count: 0,
             },
+            Row::Cells(_) => Cell::default(),
         }
     }
 
@@ -77,6 +93,7 @@ impl Row {
             Row::Register(cell) => cell.content.version,
             Row::Siblings(siblings) => siblings.hash(),
             Row::Counter(counter) => counter.hash(),
+            Row::Cells(fragment) => fragment.digest(),
         }
     }
 
@@ -94,6 +111,7 @@ impl Row {
             Row::Register(cell) => cell.bytes,
             Row::Siblings(siblings) => siblings.bytes(),
             Row::Counter(counter) => counter.bytes(),
+            Row::Cells(fragment) => fragment.bytes(),
         }
     }
 
@@ -102,7 +120,7 @@ impl Row {
         match self {
             Row::Register(cell) => cell.is_tombstone(),
             Row::Siblings(siblings) => siblings.are_tombstones(),
-            Row::Counter(_) => false,
+            Row::Counter(_) | Row::Cells(_) => false,
         }
     }
 }

@@ -1,5 +1,6 @@
 //! The timers of a ring node, and the tokens that identify its completed disk and CPU work.
 
+use super::cell_message::StatementNumber;
 use super::membership::MembershipTimer;
 use super::message::{Pull, Segment};
 use faultline_engine::{NodeId, Ticket};
@@ -41,6 +42,18 @@ pub enum RingTimer {
     },
     /// A batch is due for replay, if it is still in the batchlog.
     ReplayBatch {
+        batch: OperationId,
+    },
+    /// A CQL statement has run out of time, unless it was answered.
+    StatementTimeOut {
+        statement: StatementNumber,
+    },
+    /// A statement's backoff has ended, so it retries with a new ballot.
+    StatementBallot {
+        statement: StatementNumber,
+    },
+    /// A batch of statements is due for replay, if it is still in the batchlog.
+    ReplayCellBatch {
         batch: OperationId,
     },
 }
@@ -106,6 +119,10 @@ pub enum RingToken {
     BatchStored {
         coordinator: NodeId,
         batch: OperationId,
+    },
+    /// The state that a reply about a statement promises is on disk.
+    CellsSynced {
+        reply: u64,
     },
 }
 

@@ -6,8 +6,12 @@ use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
 use faultline_tables::catalog::Catalog;
 use std::iter::repeat_n;
+use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
+
+/// Number of leading token bits that select one of the equal token ranges in which a ring keeps CQL partitions.
+const TOKEN_RANGE_BITS: u32 = 10;
 
 /// All keys of a run, shared by everything in it.
 ///
@@ -21,8 +25,10 @@ pub struct KeySpace {
     scripted: Rc<[String]>,
     /// The design's tables, whose keys follow the scripted keys.
     catalog: Option<Arc<Catalog>>,
-    /// The tables of aggregated sums, whose keys follow all others.
+    /// The tables of aggregated sums, whose keys follow those of the tables.
     sums: Rc<[SumTable]>,
+    /// The number of keys, after all others, that hold a ring's CQL partitions and its schema.
+    token_range_keys: u32,
     /// Each key's shard key value, which replaces its name for placement. Empty if no key has a shard key.
     shard_values: Rc<[Option<u32>]>,
     /// Each key's name prefix, which determines the sort order.
@@ -109,6 +115,40 @@ impl KeySpace {
         KeySpace { catalog: Some(Arc::clone(catalog)), prefixes, tokens, order, ranks, ..self.clone() }
     }
 
+    /// Returns this key space extended by the keys that a ring needs for CQL statements: one for each token range,
+    /// with the range's last token, and one for the schema. Add these keys after all others.
+    pub fn with_token_ranges(&self) -> KeySpace {
+        let (mut prefixes, mut tokens) = (self.prefixes.to_vec(), self.tokens.to_vec());
+        let last_token =
+            |range: i64| (range << (64 - TOKEN_RANGE_BITS) ^ i64::MIN) | i64::MAX >> (TOKEN_RANGE_BITS - 1);
+        tokens.extend((0..1 << TOKEN_RANGE_BITS).map(last_token).chain([token_of(b"schema")]));
+        let token_range_keys = (tokens.len() - prefixes.len()) as u32;
+        prefixes.extend((0..token_range_keys).map(|place| prefix_of(b"ZZZZ") | u64::from(place)));
+        let (order, ranks) = ranked(&prefixes);
+        let (prefixes, tokens, order, ranks) = (prefixes.into(), tokens.into(), order.into(), ranks.into());
+        KeySpace { token_range_keys, prefixes, tokens, order, ranks, ..self.clone() }
+    }
+
+    #[inline]
+    pub fn has_token_ranges(&self) -> bool {
+        self.token_range_keys > 0
+    }
+
+    /// Returns the keys that [`with_token_ranges`](KeySpace::with_token_ranges) has added, with that of the schema.
+    pub fn token_range_keys(&self) -> Range<KeyId> {
+        self.len() as KeyId - self.token_range_keys..self.len() as KeyId
+    }
+
+    /// Returns the key that holds the CQL partitions with this token.
+    pub fn key_of_token(&self, token: i64) -> KeyId {
+        self.token_range_keys().start + ((token ^ i64::MIN) as u64 >> (64 - TOKEN_RANGE_BITS)) as KeyId
+    }
+
+    /// Returns the key that holds the schema of a ring's CQL tables.
+    pub fn schema_key(&self) -> KeyId {
+        self.token_range_keys().end - 1
+    }
+
     #[inline]
     pub fn catalog(&self) -> Option<&Catalog> {
         self.catalog.as_deref()
@@ -128,9 +168,9 @@ impl KeySpace {
         &self.sums
     }
 
-    /// Returns the number of keys, excluding the rows of aggregated counts.
+    /// Returns the number of keys, excluding the rows of aggregated counts and the token ranges.
     pub fn subjects(&self) -> usize {
-        self.sums.first().map_or(self.len(), |table| table.first as usize)
+        self.sums.first().map_or(self.token_range_keys().start as usize, |table| table.first as usize)
     }
 
     fn new(names: Names, count: usize) -> KeySpace {
@@ -162,6 +202,7 @@ impl KeySpace {
             scripted: scripted.into(),
             catalog: None,
             sums: Rc::default(),
+            token_range_keys: 0,
             shard_values,
             prefixes: prefixes.into(),
             tokens: tokens.into(),
@@ -178,8 +219,9 @@ impl KeySpace {
         }
         let first = |rank: &u32| self.order[(rank / rows * rows) as usize];
         let rank = |key: KeyId| self.rank(subject_of(&self.sums, key).unwrap_or(key));
+        let keeps_token = |key: KeyId| self.is_of_table(key) || self.token_range_keys().contains(&key);
         let tokens = (0..self.len() as KeyId)
-            .map(|key| self.token(if self.is_of_table(key) { key } else { first(&rank(key)) }))
+            .map(|key| self.token(if keeps_token(key) { key } else { first(&rank(key)) }))
             .collect();
         KeySpace { tokens, ..self.clone() }
     }
@@ -199,6 +241,11 @@ impl KeySpace {
     }
 
     pub fn name(&self, key: KeyId) -> String {
+        if let Some(range) =
+            key.checked_sub(self.token_range_keys().start).filter(|_| self.has_token_ranges())
+        {
+            return if key == self.schema_key() { "schema".to_string() } else { format!("tokens/{range}") };
+        }
         if let Some(subject) = subject_of(&self.sums, key) {
             return format!("{}/sums", self.name(subject));
         }
@@ -214,7 +261,7 @@ impl KeySpace {
     /// Returns the name that determines a key's placement: that of its shard key value if it has one,
     /// otherwise its own.
     pub fn placing_name(&self, key: KeyId) -> String {
-        if self.is_of_table(key) {
+        if self.is_of_table(key) || self.token_range_keys().contains(&key) {
             self.name(key)
         } else {
             placing_name(&self.names, &self.shard_values, key)

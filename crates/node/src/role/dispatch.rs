@@ -20,6 +20,8 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
     if role.as_ring().is_some_and(RingNode::is_replaying) {
         if let Message::Request(request) | Message::Put(Put { request, .. }) = message {
             ctx.send(from, Response::failed(request.id, Cause::Restoring));
+        } else if let Message::Ring(RingMessage::Statement { id, .. }) = message {
+            ctx.send(from, Response::failed(id, Cause::Restoring));
         }
         return;
     }
@@ -40,6 +42,11 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
         Message::Put(put) => {
             if let Role::Ring(node) = role {
                 node.on_update(from, put.request, Some(put.context), ctx);
+            }
+        }
+        Message::Answered(answered) => {
+            if let Role::Client(client) = role {
+                client.on_response(answered.response, ctx);
             }
         }
         Message::Got(got) => {
@@ -92,7 +99,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
         Message::Sql(message) => on_sql_message(role, from, message, ctx),
         Message::Ring(message) => {
             if let Role::Ring(node) = role {
-                on_ring_message(node, from, message, ctx);
+                node.on_message(from, message, ctx);
             }
         }
         Message::Log(message) => match role {
@@ -228,53 +235,6 @@ fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut 
             store.on_fetch(from, shard, (taken, to), fetch, ctx);
         }
         _ => {}
-    }
-}
-
-fn on_ring_message(node: &mut RingNode, from: NodeId, message: RingMessage, ctx: &mut Context<Role>) {
-    match message {
-        RingMessage::Write { ticket, key, row, owner, view } => {
-            node.on_write(from, ticket, (key, &row), (owner, view), ctx);
-        }
-        RingMessage::StoreBatch { batch } => node.on_store_batch(from, batch, ctx),
-        RingMessage::BatchStored { batch } => node.on_batch_stored(batch, ctx),
-        RingMessage::RemoveBatch { batch } => node.on_remove_batch(batch, ctx),
-        RingMessage::Refused { ticket, places } => node.on_refused(from, ticket, &places, ctx),
-        RingMessage::StreamPull(pull) => node.on_stream_pull(pull, ctx),
-        RingMessage::StreamChunk { pull, rows, next } => {
-            node.on_stream_chunk(from, pull, &rows, next, ctx);
-        }
-        RingMessage::WriteAcknowledged { ticket } => node.on_write_acknowledged(from, ticket, ctx),
-        RingMessage::Read { ticket, key, is_digest } => node.on_read(from, ticket, key, is_digest, ctx),
-        RingMessage::ReadReply { ticket, row, is_digest } => {
-            node.on_read_reply(from, ticket, &row, is_digest, ctx);
-        }
-        RingMessage::Repair { key, row, ticket } => node.on_repair(from, (key, &row), ticket, ctx),
-        RingMessage::ReadSlice { ticket, slice, is_digest } => {
-            node.on_read_slice(from, ticket, slice, is_digest, ctx);
-        }
-        RingMessage::Slice { ticket, rows, stamp } => node.on_slice(from, ticket, rows, stamp, ctx),
-        RingMessage::RepairSlice { rows, ticket } => node.on_repair_slice(from, &rows, ticket, ctx),
-        RingMessage::RepairAcknowledged { ticket } => node.on_repaired(from, ticket, ctx),
-        RingMessage::Hint { key, row } => node.on_hint(from, key, &row, ctx),
-        RingMessage::HintStored { key, stamp } => node.on_hint_stored(from, key, stamp, ctx),
-        RingMessage::TreeRequest { segment } => node.on_tree_request(from, segment, ctx),
-        RingMessage::Tree { segment, leaves } => node.on_tree(from, segment, leaves, ctx),
-        RingMessage::Sync { segment, leaves, rows } => node.on_sync(from, segment, leaves, &rows, ctx),
-        RingMessage::Forward { client, request, context } => node.serve(client, request, context, ctx),
-        RingMessage::Prepare { ticket, key, ballot } => node.on_prepare(from, ticket, key, ballot, ctx),
-        RingMessage::Promise { ticket, ballot, promised, row, is_committed } => {
-            node.on_promise(from, ticket, (ballot, promised), (&row, is_committed), ctx);
-        }
-        RingMessage::Propose { ticket, key, ballot, row } => {
-            node.on_propose(from, ticket, (key, ballot), row, ctx);
-        }
-        RingMessage::Accepted { ticket, ballot, promised } => {
-            node.on_accepted(from, ticket, (ballot, promised), ctx);
-        }
-        RingMessage::Gossip { message, places, .. } => {
-            node.on_gossip(from, &message, places.as_ref(), ctx);
-        }
     }
 }
 

@@ -143,6 +143,7 @@ impl Role {
             | Message::Reset
             | Message::Response(_)
             | Message::Got(_)
+            | Message::Answered(_)
             | Message::Stepped(_)
             | Message::Selected(_)
             | Message::Topology(_)

@@ -13,7 +13,7 @@ use crate::commit_log::{Content, RingRecord};
 use crate::message::{RingHost, RingMessage};
 use crate::timer::{RingTimer, RingToken};
 use faultline_engine::{Context, NodeId, SimDuration};
-use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response, Versioned};
+use faultline_workload::operation::{Cause, KeyId, OperationId, Outcome, Request, Response, Versioned};
 use faultline_workload::steps::Steps;
 use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
@@ -59,19 +59,7 @@ impl RingNode {
         if !self.admits(client, commit.id, ctx) {
             return;
         }
-        let count = self.settings.nodes.len() as u16;
-        let first = ctx.random().below(count.into()) as u16;
-        let members =
-            self.view.ring().walk(self.settings.keys.token(commit.key).wrapping_add(i64::from(first) << 54));
-        let mut keepers: Vec<NodeId> = Vec::new();
-        for node in members.filter(|node| *node != self.index && self.gossip.believes_alive(*node)) {
-            let node = self.settings.nodes[usize::from(node)];
-            keepers.extend(Some(node).filter(|node| !keepers.contains(node)));
-            if keepers.len() == BATCHLOG_COPIES {
-                break;
-            }
-        }
-        keepers.extend(keepers.is_empty().then_some(ctx.id()));
+        let keepers = self.batchlog_keepers(commit.key, ctx);
         if self.batches.running.len() >= BATCHES_MAX || self.batches.running.contains_key(&commit.id) {
             return ctx.send(client, Response::failed(commit.id, Cause::Overloaded));
         }
@@ -91,6 +79,24 @@ impl RingNode {
         };
         self.batches.running.insert(commit.id, running);
         ctx.set_timer(self.pending.timeout(), RingTimer::StoringBatch { batch: commit.id });
+    }
+
+    /// Chooses the nodes that store a batch: other live nodes, or else this one.
+    pub(super) fn batchlog_keepers<P: RingHost>(&self, key: KeyId, ctx: &mut Context<P>) -> Vec<NodeId> {
+        let count = self.settings.nodes.len() as u16;
+        let first = ctx.random().below(count.into()) as u16;
+        let members =
+            self.view.ring().walk(self.settings.keys.token(key).wrapping_add(i64::from(first) << 54));
+        let mut keepers: Vec<NodeId> = Vec::new();
+        for node in members.filter(|node| *node != self.index && self.gossip.believes_alive(*node)) {
+            let node = self.settings.nodes[usize::from(node)];
+            keepers.extend(Some(node).filter(|node| !keepers.contains(node)));
+            if keepers.len() == BATCHLOG_COPIES {
+                break;
+            }
+        }
+        keepers.extend(keepers.is_empty().then_some(ctx.id()));
+        keepers
     }
 
     pub fn on_store_batch<P: RingHost>(&mut self, coordinator: NodeId, batch: Steps, ctx: &mut Context<P>) {

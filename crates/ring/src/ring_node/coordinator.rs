@@ -7,7 +7,9 @@
 
 use super::RingNode;
 use super::scan::SliceRead;
-use crate::consistency::{ConsistencyLevel, Requirement};
+use super::statements::CellRequest;
+use crate::cell_message::CellMessage;
+use crate::consistency::Requirement;
 use crate::message::{RingHost, RingMessage};
 use crate::ring_status::RingStatuses;
 use crate::row::Row;
@@ -52,8 +54,15 @@ pub(super) struct Coordinated {
     pub(super) stamps: [u64; REPLICAS_MAX],
     /// When the request began, in nanoseconds on this node's monotonic clock.
     pub(super) begun: u64,
-    /// The state of a multi-row read within one partition. If set, `row` stays empty.
-    pub(super) slice: Option<Box<SliceRead>>,
+    pub(super) part: Option<Box<Subrequest>>,
+}
+
+/// Marks a request as one part of a scan or a statement, which gets its result in place of the client.
+#[derive(Clone)]
+pub(super) enum Subrequest {
+    /// A multi-row read within one partition. The request's `row` stays empty.
+    Slice(SliceRead),
+    Cells(CellRequest),
 }
 
 pub(super) const NOBODY: u16 = u16::MAX;
@@ -94,8 +103,16 @@ impl Coordinated {
             nodes,
             stamps: [0; REPLICAS_MAX],
             begun,
-            slice: None,
+            part: None,
         }
+    }
+
+    pub(super) fn slice(&self) -> Option<&SliceRead> {
+        if let Some(Subrequest::Slice(slice)) = self.part.as_deref() { Some(slice) } else { None }
+    }
+
+    pub(super) fn cells(&self) -> Option<&CellRequest> {
+        if let Some(Subrequest::Cells(cells)) = self.part.as_deref() { Some(cells) } else { None }
     }
 
     pub(super) fn position_of(&self, node: u16) -> Option<usize> {
@@ -104,19 +121,26 @@ impl Coordinated {
 
     /// Returns the fingerprint of the data merged from all replicas' replies.
     pub(super) fn whole(&self) -> u64 {
-        self.slice.as_ref().map_or_else(|| self.row.stamp(), |slice| slice.stamp())
+        self.slice().map_or_else(|| self.row.stamp(), |slice| slice.stamp())
     }
 
     pub(super) fn read_message(&self, ticket: Ticket, is_digest: bool) -> RingMessage {
-        match &self.slice {
-            Some(read) => RingMessage::ReadSlice { ticket, slice: read.slice, is_digest },
-            None => RingMessage::Read { ticket, key: self.key, is_digest },
+        match self.part.as_deref() {
+            Some(Subrequest::Slice(read)) => RingMessage::ReadSlice { ticket, slice: read.slice, is_digest },
+            Some(Subrequest::Cells(CellRequest { selection: Some(selection), .. })) => {
+                RingMessage::Cells(Box::new(CellMessage::Read {
+                    ticket,
+                    selection: selection.clone(),
+                    is_digest,
+                }))
+            }
+            _ => RingMessage::Read { ticket, key: self.key, is_digest },
         }
     }
 
     /// Builds the read repair message for the replica at `position`.
     pub(super) fn repair_message(&self, position: usize, ticket: Option<Ticket>) -> RingMessage {
-        match &self.slice {
+        match self.slice() {
             Some(read) => RingMessage::RepairSlice { rows: read.lacked_by(position), ticket },
             None => RingMessage::Repair { key: self.key, row: self.row.clone(), ticket },
         }
@@ -165,7 +189,7 @@ impl RingNode {
         &mut self,
         client: NodeId,
         request: Request,
-        (context, slice): (Option<Rc<VersionVector>>, Option<Box<SliceRead>>),
+        (context, part): (Option<Rc<VersionVector>>, Option<Box<Subrequest>>),
         ctx: &mut Context<P>,
     ) -> Result<(), Cause> {
         let settings = Rc::clone(&self.settings);
@@ -175,7 +199,8 @@ impl RingNode {
         } else {
             (settings.read_level, self.view.readers(token))
         };
-        let requirement = self.requirement(level, &planned);
+        let cells = if let Some(Subrequest::Cells(cells)) = part.as_deref() { Some(cells) } else { None };
+        let requirement = self.requirement(cells.map_or(level, |cells| cells.level), &planned);
         let replicas = &*planned;
         let (mut nodes, mut reachable) = self.believed_alive(replicas);
         if settings.sloppy_quorum && (reachable.count_ones() as usize) < replicas.len() {
@@ -190,11 +215,14 @@ impl RingNode {
             ReplicaSelection::Nearest => self.nearest(reachable, &nodes, requirement, replicas),
             ReplicaSelection::Drawn => self.drawn(reachable, requirement, replicas, ctx),
         };
-        let (row, written) =
-            if is_write { self.row_of_write(&request, context.as_deref(), ctx)? } else { Default::default() };
+        let (row, written) = match cells {
+            _ if !is_write => Default::default(),
+            Some(cells) => (cells.written.clone(), Versioned::default()),
+            None => self.row_of_write(&request, context.as_deref(), ctx)?,
+        };
         let plan = Plan { replicas: planned, view: self.view.number, requirement, asked, nodes };
         let mut coordinated = Coordinated::new(client, &request, plan, ctx.monotonic().0);
-        (coordinated.row, coordinated.written, coordinated.slice) = (row.clone(), written, slice);
+        (coordinated.row, coordinated.written, coordinated.part) = (row.clone(), written, part);
         let ticket = self.open(coordinated, ctx).ok_or(Cause::Overloaded)?;
         if is_write {
             self.send_writes(ticket, request.key, &row, replicas, (asked, &nodes), ctx);
@@ -213,102 +241,6 @@ impl RingNode {
             ctx.set_timer_at(at, RingTimer::TimeOut);
         }
         Some(ticket)
-    }
-
-    /// Returns the replicas that are believed alive, as an array by replica position and as a bit mask.
-    pub(super) fn believed_alive(&self, replicas: &[u16]) -> ([u16; REPLICAS_MAX], u16) {
-        let mut nodes = [NOBODY; REPLICAS_MAX];
-        let mut alive = 0_u16;
-        for (position, replica) in replicas.iter().enumerate() {
-            if self.gossip.believes_alive(*replica) {
-                nodes[position] = *replica;
-                alive |= 1 << position;
-            }
-        }
-        (nodes, alive)
-    }
-
-    fn requirement(&self, level: ConsistencyLevel, replicas: &Replicas) -> Requirement {
-        let own = self.settings.data_centres[usize::from(self.index)];
-        Requirement::of(level, data_centres(&self.settings, replicas), own, replicas.pending())
-    }
-
-    /// Fills the positions of dead replicas with the next live nodes on the ring (sloppy quorum). Returns the
-    /// mask of filled positions.
-    fn find_stand_ins(&self, token: i64, replicas: &[u16], nodes: &mut [u16; REPLICAS_MAX]) -> u16 {
-        let mut missing =
-            (0..replicas.len()).filter(|position| nodes[*position] == NOBODY).collect::<Vec<_>>();
-        missing.reverse();
-        let mut found = 0_u16;
-        for node in self.view.ring().walk(token) {
-            let Some(position) = missing.last() else {
-                break;
-            };
-            if !replicas.contains(&node) && self.gossip.believes_alive(node) {
-                nodes[*position] = node;
-                found |= 1 << position;
-                missing.pop();
-            }
-        }
-        found
-    }
-
-    /// Chooses enough replicas for the consistency level, nearest first: this node, its zone, its data
-    /// centre, then the rest.
-    fn nearest(
-        &self,
-        reachable: u16,
-        nodes: &[u16; REPLICAS_MAX],
-        requirement: Requirement,
-        replicas: &[u16],
-    ) -> u16 {
-        let mut chosen = 0_u16;
-        let distance = |position: usize| self.distance(nodes[position]);
-        for wanted in 0..4 {
-            for position in bits(reachable).filter(|position| distance(*position) == wanted) {
-                if requirement.is_met(chosen, data_centres(&self.settings, replicas)) {
-                    return chosen;
-                }
-                chosen |= 1 << position;
-            }
-        }
-        chosen
-    }
-
-    /// Chooses enough replicas for the consistency level at random.
-    fn drawn<P: RingHost>(
-        &self,
-        reachable: u16,
-        requirement: Requirement,
-        replicas: &[u16],
-        ctx: &mut Context<P>,
-    ) -> u16 {
-        let mut left = reachable;
-        let mut kept = 0_u16;
-        // Visit the replicas in random order, and drop each one that is not needed.
-        while left != 0 {
-            let which = ctx.random().below(left.count_ones()) as usize;
-            let position = 1 << bits(left).nth(which).unwrap_or_default();
-            left &= !position;
-            if !requirement.is_met(left | kept, data_centres(&self.settings, replicas)) {
-                kept |= position;
-            }
-        }
-        kept
-    }
-
-    pub(super) fn distance(&self, node: u16) -> u8 {
-        let (own, other) = (usize::from(self.index), usize::from(node));
-        let settings = &self.settings;
-        if own == other {
-            0
-        } else if settings.zones[own] == settings.zones[other] {
-            1
-        } else if settings.data_centres[own] == settings.data_centres[other] {
-            2
-        } else {
-            3
-        }
     }
 
     fn send_writes<P: RingHost>(
@@ -389,12 +321,19 @@ impl RingNode {
         };
         let is_enough =
             write.requirement.is_met(write.answered, data_centres(&self.settings, &write.replicas));
+        let mut statement = None;
         if is_enough && !write.responded {
             write.responded = true;
-            ctx.send(write.client, Response::ok(write.id, write.written, 0));
+            match write.cells() {
+                Some(cells) => statement = Some((write.client, cells.statement)),
+                None => ctx.send(write.client, Response::ok(write.id, write.written, 0)),
+            }
         }
         if write.answered == write.asked {
             self.pending.remove(ticket);
+        }
+        if let Some(statement) = statement {
+            self.cells_written(statement, Outcome::Ok, ctx);
         }
     }
 
@@ -422,6 +361,7 @@ impl RingNode {
         }
         (write.replicas, write.nodes, write.answered) = (replicas, nodes, answered);
         let (key, row) = (write.key, write.row.clone());
+        let level = write.cells().map_or(self.settings.write_level, |cells| cells.level);
         let unasked = bits(!asked).filter(|position| *position < replicas.len());
         for position in unasked {
             let node = replicas[position];
@@ -434,7 +374,7 @@ impl RingNode {
                 self.keep_hint(node, key, &row, ctx);
             }
         }
-        let requirement = self.requirement(self.settings.write_level, &replicas);
+        let requirement = self.requirement(level, &replicas);
         let write = self.pending.get_mut(ticket).expect("it was just there");
         (write.asked, write.requirement) = (asked, requirement);
     }
@@ -491,9 +431,11 @@ impl RingNode {
     pub(super) fn time_out<P: RingHost>(&mut self, ctx: &mut Context<P>) {
         self.pending.timer_fired();
         while let Some(coordinated) = self.pending.pop_expired(ctx.monotonic()) {
-            match &coordinated.slice {
+            match coordinated.part.as_deref() {
                 _ if coordinated.responded => {}
-                Some(slice) => self.scan_failed(slice.scan, Outcome::TIMED_OUT, ctx),
+                // A statement has a deadline of its own, which is never later.
+                Some(Subrequest::Cells(_)) => {}
+                Some(Subrequest::Slice(slice)) => self.scan_failed(slice.scan, Outcome::TIMED_OUT, ctx),
                 None => ctx.send(coordinated.client, Response::unknown(coordinated.id, Cause::TimedOut)),
             }
             if coordinated.is_write {

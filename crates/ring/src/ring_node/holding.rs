@@ -21,6 +21,8 @@ pub(super) fn visit_row(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
     let mut show = |content: Versioned| visit(Held::new(key, content, custody));
     match row {
         _ if row.is_empty() => {}
+        // The ledger follows one value for each key, and so does not follow cells.
+        Row::Cells(_) => {}
         Row::Register(cell) => show(cell.content),
         Row::Siblings(siblings) => siblings.versions().iter().for_each(|sibling| show(sibling.cell.content)),
         Row::Counter(counter) => {
@@ -42,7 +44,7 @@ pub(super) fn report_stored<P: RingHost>(key: KeyId, row: &Row, ctx: &mut Contex
     match row {
         Row::Register(cell) => report(cell),
         Row::Siblings(siblings) => siblings.versions().iter().for_each(|sibling| report(&sibling.cell)),
-        Row::Counter(_) => {}
+        Row::Counter(_) | Row::Cells(_) => {}
     }
 }
 
@@ -178,7 +180,7 @@ fn show_state(at: &mut Inspection, node: &RingNode, row: &Row, keeping: StorageS
         {
             Version::Timestamp { ns: cell.content.version as i64 * 1_000 - LOCAL_EPOCH_NS }
         }
-        Row::Register(_) => Version::Unstated,
+        Row::Register(_) | Row::Cells(_) => Version::Unstated,
         Row::Siblings(siblings) => Version::Vector(
             siblings
                 .seen()
@@ -220,5 +222,6 @@ pub(super) fn values_of(row: &Row, is_tally: bool) -> Vec<Value> {
             .filter_map(|version| Value::of(&version.cell.content, is_tally))
             .collect(),
         Row::Counter(counter) => vec![Value { number: Some(counter.number()), ..Value::default() }],
+        Row::Cells(_) => Vec::new(),
     }
 }

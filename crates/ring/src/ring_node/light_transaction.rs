@@ -35,6 +35,12 @@ use faultline_workload::operation::{
 const BACKOFF_MS_FIRST: u32 = 10;
 const BACKOFF_MS_MAX: u32 = 100;
 
+/// Draws the time that a proposer waits after it has lost a ballot, given how many it had lost before.
+pub(super) fn backoff<P: RingHost>(attempts: u32, ctx: &mut Context<P>) -> SimDuration {
+    let longest = (BACKOFF_MS_FIRST << attempts.min(8)).min(BACKOFF_MS_MAX);
+    SimDuration::from_ms(u64::from(longest)).scaled(ctx.random().unit())
+}
+
 #[derive(Clone, Copy, PartialEq)]
 enum Phase {
     Preparing,
@@ -151,9 +157,8 @@ impl RingNode {
         self.last_timestamp = self.last_timestamp.max(ballot_time_us(promised));
         if let Some(transaction) = self.transactions.get_mut(ticket) {
             transaction.phase = Phase::Waiting;
-            let longest = (BACKOFF_MS_FIRST << transaction.attempts.min(8)).min(BACKOFF_MS_MAX);
+            let after = backoff(transaction.attempts, ctx);
             transaction.attempts += 1;
-            let after = SimDuration::from_ms(u64::from(longest)).scaled(ctx.random().unit());
             ctx.set_timer(after, RingTimer::Ballot { ticket });
         }
     }

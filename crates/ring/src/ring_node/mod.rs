@@ -16,6 +16,11 @@
 //! them again if the coordinator dies. So all rows change in the end, but readers can see one before another.
 //! Cassandra isolates the writes of a batch to one partition. Here a batch treats each row as a partition of its own.
 //!
+//! Tables written in CQL keep a timestamp for each column of each row (a cell). So two writes of different columns both
+//! survive. A statement with IF runs a round of Paxos, and so does a change of the schema. Simplified: the ring is cut into
+//! 1,024 equal ranges, and all partitions of a range share their replicas and their rounds of Paxos. Replicas send every
+//! row in the range of keys that a query names. The coordinator then applies the other conditions and the limit.
+//!
 //! A replica that was down gets the writes that it missed in three ways:
 //! - Other nodes keep the writes for it (hints). Hints can be dropped when they are older than the grace period.
 //! - A read finds the old row, and repairs it before or after the answer (read repair).
@@ -67,6 +72,7 @@ mod anti_entropy;
 mod batch;
 mod coordinator;
 mod describe;
+mod dispatch;
 mod handoff;
 mod holding;
 mod light_transaction;
@@ -76,9 +82,11 @@ mod query;
 mod reads;
 mod repair_job;
 mod replica;
+mod replica_choice;
 mod ring_change;
 mod scan;
 mod silence;
+mod statements;
 mod storage;
 mod streaming;
 mod versions;
@@ -159,6 +167,7 @@ pub struct RingNode {
     outdated: outdated::Outdated,
     streaming: Streaming,
     batches: batch::Batches,
+    statements: Box<statements::Statements>,
     /// The most frequently read and written keys at this replica, for the load forecast.
     pub keys_asked: Heaviest,
 }
@@ -178,6 +187,7 @@ impl RingNode {
             outdated: outdated::Outdated::default(),
             streaming: Streaming::default(),
             batches: batch::Batches::default(),
+            statements: Box::default(),
             keys_asked: Heaviest::default(),
             rows: Sparse::default(),
             storage: Storage::new(&settings, None),
@@ -292,6 +302,7 @@ impl RingNode {
             self.view = self.settings.atlas.view(places);
         }
         disk.batches.values().for_each(|batch| self.keep_batch(batch.clone(), ctx));
+        self.recover_statements(disk, ctx);
         if !self.replay(ctx) {
             self.begin(ctx);
         }
@@ -330,6 +341,9 @@ impl RingNode {
             RingTimer::TransactionTimeOut => self.transactions_time_out(ctx),
             RingTimer::StoringBatch { batch } => self.storing_timed_out(batch, ctx),
             RingTimer::ReplayBatch { batch } => self.replay_batch(batch, ctx),
+            RingTimer::StatementTimeOut { statement } => self.statement_timed_out(statement, ctx),
+            RingTimer::StatementBallot { statement } => self.prepare_round(statement, ctx),
+            RingTimer::ReplayCellBatch { batch } => self.replay_cell_batch(batch, ctx),
             RingTimer::Compact => self.next_chunk(false, ctx),
             RingTimer::Sync => {
                 if ctx.disk_backlog() > 0 {

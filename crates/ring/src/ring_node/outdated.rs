@@ -11,6 +11,7 @@
 //! (`StorageService.leaveRing`). Then it refuses its clients.
 
 use super::RingNode;
+use super::coordinator::Subrequest;
 use crate::gossip_message::GossipMessage;
 use crate::message::{RingHost, RingMessage};
 use crate::view::View;
@@ -108,7 +109,9 @@ impl RingNode {
                 replica,
                 RingMessage::Gossip { message, state_bytes: self.settings.state_bytes, places },
             );
-            if read.replicas == self.view.readers(self.settings.keys.token(read.key)) {
+            if read.cells().is_none()
+                && read.replicas == self.view.readers(self.settings.keys.token(read.key))
+            {
                 ctx.send(replica, read.read_message(ticket, false));
             } else {
                 self.restart_read(ticket, ctx);
@@ -120,9 +123,14 @@ impl RingNode {
     fn restart_read<P: RingHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
         let Some(read) = self.pending.remove(ticket) else { return };
         let request = Request::point(read.id, OperationKind::Read, read.key, 0);
-        let slice = read.slice.map(|slice| Box::new(slice.unanswered()));
+        let slice = match read.part.map(|part| *part) {
+            Some(Subrequest::Cells(cells)) => return self.restart_cell_read(cells, ctx),
+            Some(Subrequest::Slice(slice)) => Some(slice.unanswered()),
+            None => None,
+        };
         let scan = slice.as_ref().map(|slice| slice.scan);
-        match (self.coordinate(read.client, request, (None, slice), ctx), scan) {
+        let part = slice.map(|slice| Box::new(Subrequest::Slice(slice)));
+        match (self.coordinate(read.client, request, (None, part), ctx), scan) {
             (Ok(()), _) => {}
             (Err(cause), Some(scan)) => self.scan_failed(scan, Outcome::Failed(cause), ctx),
             (Err(cause), None) => ctx.send(read.client, Response::failed(read.id, cause)),

@@ -7,7 +7,7 @@
 //! ```
 
 use super::RingNode;
-use super::coordinator::{Coordinated, bits, data_centres};
+use super::coordinator::{Coordinated, Subrequest, bits, data_centres};
 use crate::event::RingEvent;
 use crate::message::RingHost;
 use crate::row::Row;
@@ -65,7 +65,7 @@ impl RingNode {
         }
         read.stamps[position] = stamp;
         read.answered |= 1 << position;
-        if let (Some(slice), Some(rows)) = (&mut read.slice, rows) {
+        if let (Some(Subrequest::Slice(slice)), Some(rows)) = (read.part.as_deref_mut(), rows) {
             slice.take_in(position, rows);
         }
         self.answered(ticket, ctx);
@@ -133,8 +133,12 @@ impl RingNode {
         };
         read.responded = true;
         let took = ctx.monotonic().0.saturating_sub(read.begun);
-        match &read.slice {
-            Some(slice) => {
+        match read.part.as_deref() {
+            Some(Subrequest::Cells(cells)) => {
+                let (statement, row) = (cells.statement, read.row.clone());
+                self.cells_read(statement, &row, ctx);
+            }
+            Some(Subrequest::Slice(slice)) => {
                 let part = slice.part();
                 self.slice_done(part, ctx);
             }
@@ -180,7 +184,7 @@ impl RingNode {
         let (settings, whole) = (&self.settings, read.whole());
         let differs = bits(read.answered).any(|position| read.stamps[position] != whole);
         let may_ask = settings.digest_reads && !read.asks_again && settings.read_repair != ReadRepair::None;
-        if may_ask && (read.is_digest || differs && read.slice.is_some()) {
+        if may_ask && (read.is_digest || differs && read.part.is_some()) {
             self.ask_again(ticket, ctx);
             return;
         }

@@ -10,6 +10,7 @@ use crate::paxos::ballot_time_us;
 use crate::row::Row;
 use crate::settings::{CommitLogSync, RingSettings, Versions};
 use crate::timer::{RingTimer, RingToken};
+use faultline_cells::statement::wall_clock_us;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
 use faultline_workload::operation::KeyId;
@@ -73,6 +74,9 @@ impl RingNode {
             self.rows.entry(key).merge(row);
             report_stored(key, row, ctx);
             ctx.disk_append(RingRecord { key, content: Content::Row(row.clone()) });
+            if let Row::Cells(_) = row {
+                self.cells_stored(key, ctx);
+            }
             return true;
         };
         if storage.store.must_wait() {
@@ -84,6 +88,9 @@ impl RingNode {
         ctx.disk_append(RingRecord { key, content: Content::Logged { generation, row: row.clone() } });
         if storage.store.is_full() {
             self.begin_flush(ctx);
+        }
+        if let Row::Cells(_) = row {
+            self.cells_stored(key, ctx);
         }
         true
     }
@@ -117,9 +124,11 @@ impl RingNode {
         ticket: Option<Ticket>,
         ctx: &mut Context<P>,
     ) {
-        if self.store(key, row, ctx)
-            && let Some(ticket) = ticket
-        {
+        let is_stored = match row {
+            Row::Cells(cells) => self.store_repaired_cells(cells, ctx),
+            _ => self.store(key, row, ctx),
+        };
+        if is_stored && let Some(ticket) = ticket {
             self.acknowledge(RingToken::Repaired { coordinator, ticket }, ctx);
         }
     }
@@ -148,6 +157,7 @@ impl RingNode {
             RingToken::Storage { is_flush, step } => self.storage_step(is_flush, step, ctx),
             RingToken::BlockRead { operation } => self.block_read(operation, ctx),
             RingToken::TablesRead { operation } => self.tables_read(operation, ctx),
+            RingToken::CellsSynced { reply } => self.cells_synced(reply, ctx),
             RingToken::LogRead => self.log_read(ctx),
             RingToken::Replayed => self.replayed(ctx),
         }
@@ -181,6 +191,7 @@ impl RingNode {
                 }
             }
         }
+        purged += self.purge_cells(ctx);
         if purged > 0 {
             ctx.output(RingEvent::Purged { node: ctx.id(), tombstones: purged as u32 });
         }
@@ -190,6 +201,9 @@ impl RingNode {
 
 /// Returns whether a row's timestamp is older than the tombstone grace period.
 pub(super) fn is_past_grace(settings: &RingSettings, row: &Row, local_time_ns: u64) -> bool {
+    if let Row::Cells(cells) = row {
+        return cells.written_us + ((settings.gc_grace.0 / 1_000) as i64) < wall_clock_us(local_time_ns);
+    }
     let version = row.shown().content.version;
     let written_us =
         if settings.versions == Versions::CompareAndSet { ballot_time_us(version) } else { version };

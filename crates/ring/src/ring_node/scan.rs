@@ -15,6 +15,7 @@
 //! paging. [Queries on declared tables](super::query) also read by token and by secondary index.
 
 use super::RingNode;
+use super::coordinator::Subrequest;
 use super::query::OpenQuery;
 use super::storage::AskedRows;
 use crate::message::RingHost;
@@ -200,9 +201,12 @@ impl RingNode {
                 answers: Vec::new(),
                 selects,
             };
-            if let Err(cause) =
-                self.coordinate(client, Request { key, ..*request }, (None, Some(Box::new(read))), ctx)
-            {
+            if let Err(cause) = self.coordinate(
+                client,
+                Request { key, ..*request },
+                (None, Some(Box::new(Subrequest::Slice(read)))),
+                ctx,
+            ) {
                 self.scan_failed(scan, Outcome::Failed(cause), ctx);
                 return;
             }

@@ -21,6 +21,7 @@
 use super::RingNode;
 use super::holding::visit_row;
 use super::replica::is_past_grace;
+use super::statements::purged;
 use crate::commit_log::{Content, RingRecord};
 use crate::event::RingEvent;
 use crate::message::{RingHost, RingMessage};
@@ -31,6 +32,7 @@ use crate::storage::log_disk::{Change, LogDisk};
 use crate::storage::sorted_table::SortedTable;
 use crate::storage::{BLOCK_BYTES, Block, Compaction, Store};
 use crate::timer::{RingTimer, RingToken, Step};
+use faultline_cells::selection::Selection;
 use faultline_engine::custody::Report;
 use faultline_engine::{Context, File, NodeId, PendingTable, SimDuration, SimTime, Ticket};
 use faultline_workload::holding::{Custody, Visit};
@@ -83,11 +85,13 @@ struct SuspendedRead {
     decryption: SimDuration,
 }
 
-/// The target of a replica read: one row, or a slice of a partition.
-#[derive(Clone, Copy)]
+/// The target of a replica read: one row, a slice of a partition, or cells.
+#[derive(Clone)]
 pub(super) enum AskedRows {
     Row(KeyId),
     Slice(Slice),
+    /// A selection with its first key, whose blocks are the ones read from disk.
+    Cells(KeyId, Rc<Selection>),
 }
 
 /// A write that waits for a flush.
@@ -239,11 +243,13 @@ impl RingNode {
     }
 
     pub(super) fn begin_compaction<P: RingHost>(&mut self, ctx: &mut Context<P>) {
+        let schema = self.schema();
+        let purge_cells = |row: &Row| purged(row, schema.as_deref()?, &self.settings, ctx.local_time());
         let is_over = |row: &Row| is_past_grace(&self.settings, row, ctx.local_time());
         let Some(storage) = self.storage.as_mut().filter(|storage| storage.compaction.is_none()) else {
             return;
         };
-        let Some(compaction) = storage.store.begin_compaction(is_over) else { return };
+        let Some(compaction) = storage.store.begin_compaction(is_over, purge_cells) else { return };
         let (rows, read) = (compaction.rows, compaction.bytes);
         let written = compaction.outputs.iter().map(|table| table.bytes()).sum();
         storage.compaction =
@@ -338,7 +344,9 @@ impl RingNode {
             return;
         };
         let slice = match asked {
-            AskedRows::Row(key) => Slice { first: self.settings.keys.rank(key), rows: 1 },
+            AskedRows::Row(key) | AskedRows::Cells(key, _) => {
+                Slice { first: self.settings.keys.rank(key), rows: 1 }
+            }
             AskedRows::Slice(slice) => slice.on_disk(&self.settings.keys),
         };
         let reading = storage.store.plan_read(slice);
@@ -407,6 +415,9 @@ impl RingNode {
             match asked {
                 AskedRows::Row(key) => {
                     RingMessage::ReadReply { ticket, row: self.row_to_show(key), is_digest }
+                }
+                AskedRows::Cells(_, selection) => {
+                    RingMessage::ReadReply { ticket, row: Row::of_cells(self.select(&selection)), is_digest }
                 }
                 AskedRows::Slice(slice) => {
                     let keys = slice.listed(&self.settings.keys);

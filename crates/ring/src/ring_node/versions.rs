@@ -126,7 +126,7 @@ impl RingNode {
 
     /// Merges a row into memory at once, so that the next write builds on it. The commit log gets the row
     /// when the node's write to itself arrives.
-    fn merge_in_memory(&mut self, key: KeyId, row: &Row) {
+    pub(super) fn merge_in_memory(&mut self, key: KeyId, row: &Row) {
         match &mut self.storage {
             Some(storage) => storage.store.merge(key, row),
             None => self.rows.entry(key).merge(row),

@@ -249,23 +249,34 @@ impl Store {
     // Compaction.
 
     /// Prepares the next compaction, if one is due. `may_drop` tells whether a tombstone's grace period is
-    /// over.
-    pub fn begin_compaction(&mut self, may_drop: impl Fn(&Row) -> bool) -> Option<Compaction> {
+    /// over. `purge_cells` returns what is left of a row of cells, if it has such tombstones.
+    pub fn begin_compaction(
+        &mut self,
+        may_drop: impl Fn(&Row) -> bool,
+        purge_cells: impl Fn(&Row) -> Option<Row>,
+    ) -> Option<Compaction> {
         let Plan { inputs, level, table_bytes } = self.settings.compaction?.plan(&self.tables)?;
         let (chosen, others): (Vec<_>, Vec<_>) =
             self.tables.iter().cloned().partition(|table| inputs.contains(&table.number));
         // A tombstone must stay while a memtable or another table may hold the row that it shadows.
-        let goes = |rank: u32, row: &Row| {
+        let is_only_copy = |rank: u32| {
             let key = self.keys.order()[rank as usize];
             let in_memory = [Some(&self.memtable), self.flushing.as_ref()].into_iter().flatten();
-            row.is_tombstone()
-                && may_drop(row)
-                && in_memory.into_iter().all(|memtable| memtable.get(key).is_none())
+            in_memory.into_iter().all(|memtable| memtable.get(key).is_none())
                 && !others.iter().any(|table| table.may_hold(rank))
         };
         let mut rows = merged(&chosen);
         let all = rows.len();
-        rows.retain(|(rank, row)| !goes(*rank, row));
+        rows.retain_mut(|(rank, row)| {
+            if matches!(row, Row::Cells(_))
+                && is_only_copy(*rank)
+                && let Some(left) = purge_cells(row)
+            {
+                *row = left;
+                return !row.is_empty();
+            }
+            !(row.is_tombstone() && may_drop(row) && is_only_copy(*rank))
+        });
         let tombstones = (all - rows.len()) as u64;
         let (bytes, read) = (
             chosen.iter().map(|table| table.bytes()).sum(),

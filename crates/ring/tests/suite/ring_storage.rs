@@ -100,7 +100,8 @@ impl Bench {
     fn begin_compaction(&mut self, grace: u64) {
         if self.compaction.is_none() {
             let now = self.version;
-            self.compaction = self.store.begin_compaction(|row| row.shown().content.version + grace < now);
+            self.compaction =
+                self.store.begin_compaction(|row| row.shown().content.version + grace < now, |_| None);
         }
     }
 

@@ -90,7 +90,7 @@ impl Describe for RingNode {
     }
 
     fn has_unfinished_work(&self) -> bool {
-        self.batched_writes().next().is_some()
+        self.batched_writes().next().is_some() || self.statements.has_logged_batches()
     }
 
     fn gauges(&self) -> Gauges {
