@@ -162,6 +162,7 @@ fn carried_writes(message: &RingMessage) -> Vec<OperationId> {
         | RingMessage::Hint { row, .. }
         | RingMessage::Propose { row, .. } => of_row(row),
         RingMessage::Forward { request, .. } => vec![request.id],
+        RingMessage::Statement { id, .. } => vec![*id],
         RingMessage::Sync { rows, .. } | RingMessage::StreamChunk { rows, .. } => {
             rows.iter().flat_map(|(_, row)| of_row(row)).take(WRITES_MAX).collect()
         }

@@ -1,8 +1,10 @@
 //! Statements under races and faults.
 
-use super::world::{Failure, MEMBERS, Order, Ring, SPARE, rows_of, set_of};
+use super::world::{Failure, MEMBERS, Order, Packet, Ring, SPARE, rows_of, set_of};
 use faultline_cql::Connection;
 use faultline_engine::{Distribution, FaultKind, Purpose, SimDuration, Stream};
+use faultline_ring::cell_message::CellMessage;
+use faultline_ring::message::RingMessage;
 use faultline_ring::ring_status::RingAdmin;
 use faultline_ring::settings::{AntiEntropy, HintedHandoff, ReadRepair, RingSettings};
 use faultline_ring::storage::StorageSettings;
@@ -127,6 +129,44 @@ fn a_delete_that_a_replica_misses_for_the_grace_period_is_undone() {
         without(&mut ring, &[third], first, "DELETE FROM t WHERE id = 1");
         assert_eq!(ring.at(third, READ), expected, "a grace of {grace_ms} ms");
     }
+}
+
+#[test]
+fn deleted_rows_and_dropped_tables_leave_memory_and_sorted_tables() {
+    for adjust in [with_hints, with_small_memtables] {
+        let (mut ring, [first, ..]) = ring_with_table(5, |settings| {
+            adjust(settings);
+            settings.gc_grace = SimDuration::from_ms(1_000);
+        });
+        let key = ring.node(first).settings().keys.key_of_token(TOKEN_OF_ONE);
+        ring.at(0, "CREATE TABLE other (id int PRIMARY KEY)");
+        for removal in ["DELETE FROM t WHERE id = 1", "DROP TABLE t"] {
+            ring.at(0, "INSERT INTO t (id, a, b) VALUES (1, 1, 1)");
+            assert!(!ring.node(first).row(key).is_empty(), "the row is stored");
+            ring.at(0, removal);
+            ring.wait(2_000);
+            // Further writes cause flushes and compactions.
+            (2..100).for_each(|id| drop(ring.at(0, &format!("INSERT INTO other (id) VALUES ({id})"))));
+            ring.wait(500);
+            assert!(ring.node(first).row(key).is_empty(), "{removal} leaves nothing behind");
+        }
+    }
+}
+
+#[test]
+fn a_chosen_write_survives_its_proposer_although_no_replica_has_stored_it() {
+    let (mut ring, replicas) = ring_with_table(1, |_| {});
+    let proposer = (0..MEMBERS).find(|node| !replicas.contains(node)).expect("two members are no replicas");
+    ring.send(proposer, "INSERT INTO t (id, a) VALUES (1, 1) IF NOT EXISTS").expect("it is sent");
+    let is_acceptance = |(_, packet): (_, &Packet)| matches!(packet, Packet::Ring(RingMessage::Cells(message)) if matches!(**message, CellMessage::Accepted { .. }));
+    while !ring.world.messages_in_flight().any(is_acceptance) {
+        ring.world.step(&mut |_, _, _| {});
+    }
+    ring.crash(&[proposer]);
+    ring.wait(100);
+    assert_eq!(ring.at(replicas[0], READ), json!([]));
+    let answer = ring.at(replicas[0], "INSERT INTO t (id, a) VALUES (1, 2) IF NOT EXISTS");
+    assert_eq!((answer, ring.at(replicas[0], READ)), (json!([[false, 1, 1, null]]), json!([[1, null]])));
 }
 
 #[test]
