@@ -31,6 +31,7 @@ use crate::measuring::tap::{Tap, Wanted};
 use crate::measuring::transactions::{self, Audit};
 use crate::measuring::utilization::Utilization;
 use crate::measuring::watcher::Notable;
+use crate::message::Control;
 use crate::role::Role;
 use crate::script::{Focus, Runner};
 use faultline_check::sessions::{Sessions, Versions};
@@ -367,6 +368,12 @@ impl ClusterRun {
         }
         transactions::settle(&mut copy.simulation);
         self.audit.change(copy.row_values())
+    }
+
+    /// Gives a node a command at the current simulated time, such as a statement for a client to send.
+    pub fn control(&mut self, node: NodeId, control: Control) {
+        self.drained.take();
+        self.simulation.control(node, control, None);
     }
 
     /// Begins a fault at the current simulated time.

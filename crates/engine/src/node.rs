@@ -146,6 +146,13 @@ impl<P: Process> Body<P> {
         self.clock.read(now)
     }
 
+    /// Returns the wall clock in nanoseconds, including skew and drift, clamped at zero.
+    #[inline]
+    pub fn local_time(&self, now: SimTime) -> u64 {
+        (now.0 as i64 + crate::process::LOCAL_EPOCH_NS).saturating_add(self.wall_clock_error_ns(now)).max(0)
+            as u64
+    }
+
     /// Returns the total wall clock error (offset plus drift) at the true time `now`, in nanoseconds.
     #[inline]
     pub fn wall_clock_error_ns(&self, now: SimTime) -> i64 {

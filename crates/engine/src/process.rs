@@ -188,9 +188,7 @@ impl<'a, P: Process> Context<'a, P> {
     /// Returns the node's wall clock in nanoseconds, including skew and drift, clamped at zero.
     #[inline]
     pub fn local_time(&self) -> u64 {
-        (self.kernel.now.0 as i64 + LOCAL_EPOCH_NS)
-            .saturating_add(self.body.wall_clock_error_ns(self.kernel.now))
-            .max(0) as u64
+        self.body.local_time(self.kernel.now)
     }
 
     /// Returns the process's own random stream.

@@ -95,6 +95,7 @@ impl DescribeMessage for Message {
             | Message::Put(_)
             | Message::Got(_)
             | Message::Answered(_)
+            | Message::Statement(_)
             | Message::Steps(_)
             | Message::Stepped(_)
             | Message::Selected(_)
@@ -108,6 +109,7 @@ impl DescribeMessage for Message {
         match self {
             Message::Request(request) => tracer.request(request),
             Message::Put(put) => vec![put.request.id],
+            Message::Statement(statement) => vec![statement.request.id],
             Message::Response(response) => tracer.response(response.id),
             Message::Got(got) => vec![got.response.id],
             Message::Answered(answered) => vec![answered.response.id],
@@ -164,7 +166,11 @@ impl DescribeMessage for Message {
                 let refused = reading.read(&**refused, ends.reversed())?;
                 Some(RowPayload { purpose: Purpose::ConnectionRefused, ..refused.without_values() })
             }
-            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => None,
+            Message::Statement(_)
+            | Message::Topology(_)
+            | Message::Heartbeat(_)
+            | Message::Service(_)
+            | Message::Reset => None,
         }
     }
 
@@ -180,6 +186,7 @@ impl DescribeMessage for Message {
             | Message::Put(_)
             | Message::Got(_)
             | Message::Answered(_)
+            | Message::Statement(_)
             | Message::Steps(_)
             | Message::Stepped(_)
             | Message::Selected(_)

@@ -29,7 +29,7 @@ use faultline_workload::operation::{
     Cause, Got, HEADER_BYTES, KeyId, Number, Outcome, Put, Request, Response, Selected,
 };
 use faultline_workload::route::Topology;
-use faultline_workload::statement::Answered;
+use faultline_workload::statement::{Answered, Statement};
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
 
@@ -64,6 +64,8 @@ pub enum Message {
     Reset,
     /// A store's answer to a statement.
     Answered(Answered),
+    /// A SQL or CQL statement from a client to a store.
+    Statement(Box<Statement>),
 }
 
 impl Message {
@@ -92,6 +94,7 @@ impl EngineMessage for Message {
             Message::Request(_)
             | Message::Response(_)
             | Message::Put(_)
+            | Message::Statement(_)
             | Message::Got(_)
             | Message::Answered(_)
             | Message::Selected(_)
@@ -112,7 +115,9 @@ impl EngineMessage for Message {
 
     fn class(&self) -> u8 {
         match self {
-            Message::Request(_) | Message::Put(_) | Message::Steps(_) => CLASS_REQUEST,
+            Message::Request(_) | Message::Put(_) | Message::Steps(_) | Message::Statement(_) => {
+                CLASS_REQUEST
+            }
             Message::Response(_)
             | Message::Got(_)
             | Message::Answered(_)
@@ -139,6 +144,7 @@ impl EngineMessage for Message {
             Message::Request(_)
             | Message::Put(_)
             | Message::Steps(_)
+            | Message::Statement(_)
             | Message::Front(
                 FrontMessage::Get { .. }
                 | FrontMessage::Put { .. }
@@ -189,8 +195,13 @@ impl EngineMessage for Message {
             | Message::Answered(Answered { response, .. })
             | Message::Selected(Selected { response, .. })
             | Message::Sql(
-                QueryReply { response, .. } | ExecuteReply { response, .. } | Rows { response, .. },
+                QueryReply { response, .. }
+                | ExecuteReply { response, .. }
+                | Rows { response, .. }
+                | SqlMessage::Answer { response, .. },
             ) => (response.id.0, answer(response.outcome)),
+            Message::Statement(statement) => (statement.request.id.0, Leg::Call(1)),
+            Message::Sql(SqlMessage::Statement(routed)) => (routed.request.id.0, Leg::Call(1)),
             Message::Steps(steps) => (steps.id().0, Leg::Call(steps.0.len() as u16)),
             Message::Stepped(stepped) => (stepped.id().0, answer(stepped.last().outcome)),
             Message::Front(
@@ -214,6 +225,7 @@ impl EngineMessage for Message {
             Message::Response(response) | Message::Answered(Answered { response, .. }) => {
                 response_bytes(response)
             }
+            Message::Statement(statement) => request_bytes(&statement.request),
             Message::Put(put) => put_bytes(put),
             Message::Got(got) => got_bytes(got),
             Message::Steps(Steps(steps, _)) => {
@@ -246,7 +258,10 @@ impl EngineMessage for Message {
             Message::Request(_)
                 | Message::Put(_)
                 | Message::Steps(_)
-                | Message::Sql(SqlMessage::Query { .. } | SqlMessage::Execute { .. })
+                | Message::Statement(_)
+                | Message::Sql(
+                    SqlMessage::Query { .. } | SqlMessage::Execute { .. } | SqlMessage::Statement(_)
+                )
                 | Message::Log(Produce { .. } | Fetch { .. } | MemberAlive { .. })
                 | Message::Front(
                     Get { .. }
@@ -281,6 +296,12 @@ impl EngineMessage for Message {
     }
 }
 
+impl From<Statement> for Message {
+    fn from(statement: Statement) -> Message {
+        Message::Statement(Box::new(statement))
+    }
+}
+
 #[cold]
 fn refused_call(refused: &Message) -> Option<u64> {
     Some(refused.leg()?.0)
@@ -298,11 +319,13 @@ pub enum Timer {
 }
 
 /// An external command to a node, from a fault, a script or an operator.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq)]
 pub enum Control {
     Client(ClientControl),
     /// Makes a client send a script's request.
     Scripted(ScriptedRequest),
+    /// Makes a client send a SQL or CQL statement.
+    Statement(Box<Statement>),
     /// Preloads a row into a store at the start of the run.
     Load {
         key: KeyId,

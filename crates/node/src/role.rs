@@ -282,6 +282,9 @@ impl Process for Role {
             (Role::MySql(server), Message::Request(request)) => {
                 server.on_arrival(from, request, sent, now).map(Message::Response)
             }
+            (Role::MySql(server), Message::Statement(statement)) => {
+                server.on_arrival(from, &statement.request, sent, now).map(Message::Response)
+            }
             _ => None,
         }
     }
@@ -372,6 +375,14 @@ impl Process for Role {
                 ctx.send(from, Response::failed(request.id, Cause::Overloaded));
             }
             Message::Steps(steps) => ctx.send(from, Response::failed(steps.id(), Cause::Overloaded)),
+            Message::Statement(statement) => {
+                ctx.send(from, Response::failed(statement.request.id, Cause::Overloaded))
+            }
+            Message::Sql(SqlMessage::Statement(routed)) => {
+                let (ticket, response) =
+                    (routed.ticket, Response::failed(routed.request.id, Cause::Overloaded));
+                ctx.send(from, SqlMessage::ExecuteReply { ticket, response, executed: 0 });
+            }
             Message::Sql(SqlMessage::Query { ticket, request, .. }) => {
                 let response = Response::failed(request.id, Cause::Overloaded);
                 ctx.send(from, SqlMessage::QueryReply { ticket, response });
@@ -409,6 +420,7 @@ impl Process for Role {
         match (self, control) {
             (Role::Client(client), Control::Client(control)) => client.on_control(control, ctx),
             (Role::Client(client), Control::Scripted(request)) => client.on_scripted(request, ctx),
+            (Role::Client(client), Control::Statement(statement)) => client.send_statement(*statement, ctx),
             (Role::MySql(server), Control::Load { key, number }) => server.load(key, number, ctx),
             (Role::Ring(node), Control::Load { key, number }) => node.load(key, number, ctx),
             (Role::ObjectStore(store), Control::Load { key, number }) => store.load(key, number),
@@ -455,17 +467,24 @@ impl Process for Role {
     ) -> SimDuration {
         match (self, message) {
             (Role::Ring(node), message) => ring_service(node, from, message, stream),
-            (Role::QueryProxy(proxy), Message::Request(_)) => {
+            (Role::QueryProxy(proxy), Message::Request(_) | Message::Statement(_)) => {
                 proxy.service_time(stream) + encryption(proxy.settings(), message)
             }
             (Role::QueryProxy(proxy), Message::Sql(SqlMessage::Rows { rows, .. })) => {
-                QueryProxy::merge_time(rows) + encryption(proxy.settings(), message)
+                QueryProxy::merge_time(rows.len()) + encryption(proxy.settings(), message)
+            }
+            (Role::QueryProxy(proxy), Message::Sql(SqlMessage::Answer { answer, .. })) => {
+                QueryProxy::merge_time(answer.result.as_ref().map_or(0, |output| output.rows.len()))
+                    + encryption(proxy.settings(), message)
             }
             (Role::QueryProxy(proxy), _) => encryption(proxy.settings(), message),
             (Role::ShardProxy(proxy), Message::Sql(SqlMessage::Query { remaining, .. })) => {
                 proxy.service_time(*remaining, waited, stream) + encryption(proxy.settings(), message)
             }
-            (Role::ShardProxy(proxy), Message::Request(_)) => {
+            (
+                Role::ShardProxy(proxy),
+                Message::Request(_) | Message::Statement(_) | Message::Sql(SqlMessage::Statement(_)),
+            ) => {
                 proxy.service_time(Remaining::UNLIMITED, waited, stream)
                     + encryption(proxy.settings(), message)
             }
@@ -475,6 +494,10 @@ impl Process for Role {
             }
             (Role::MySql(server), Message::Request(request)) => {
                 server.direct_service_time(from, request, stream) + encryption(server.settings(), message)
+            }
+            (Role::MySql(server), Message::Statement(statement)) => {
+                server.direct_service_time(from, &statement.request, stream)
+                    + encryption(server.settings(), message)
             }
             (Role::Config(_), _) => CONTROL_SERVICE,
             (Role::BackupStore(store), _) => encryption(store.settings(), message),
@@ -537,9 +560,8 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         Message::Request(_)
         | Message::Put(_)
         | Message::Steps(_)
-        | Message::Ring(RingMessage::Forward { .. } | RingMessage::Statement { .. }) => {
-            settings.coordinator_service.sample(stream)
-        }
+        | Message::Statement(_)
+        | Message::Ring(RingMessage::Forward { .. }) => settings.coordinator_service.sample(stream),
         Message::Ring(RingMessage::Cells(message)) => node.cell_service(message, stream),
         Message::Ring(RingMessage::Prepare { .. }) => settings.read_service.sample(stream),
         Message::Ring(RingMessage::Propose { .. } | RingMessage::StoreBatch { .. }) => {

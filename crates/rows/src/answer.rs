@@ -1,7 +1,8 @@
 //! What a statement gives back.
 
+use crate::key::{IndexId, checksum, encode};
 use crate::program::Schema;
-use crate::value::{Row, bytes_of};
+use crate::value::{Collation, Row, bytes_of};
 use std::fmt;
 use std::rc::Rc;
 
@@ -29,6 +30,9 @@ pub struct Output {
     pub affected: Option<u64>,
     /// The id that a sequence gave to the first inserted row.
     pub generated_id: Option<i64>,
+    /// The rows that now belong to another shard, each with its table. The shard has deleted them, and the proxy
+    /// inserts them there.
+    pub moved: Vec<(IndexId, Row)>,
 }
 
 /// What the stores did for a statement.
@@ -56,11 +60,31 @@ pub struct Answer {
     pub work: Work,
     /// The schema as the statement left it. Proxies learn of schema changes from it.
     pub schema: Option<Rc<dyn Schema>>,
+    /// Whether the statement has not run, because its proxy [assumed](crate::program::Call::assumes) another schema.
+    pub is_outdated: bool,
+}
+
+impl PartialEq for Answer {
+    fn eq(&self, other: &Answer) -> bool {
+        (&self.result, self.work, self.is_outdated) == (&other.result, other.work, other.is_outdated)
+    }
 }
 
 impl Answer {
     pub fn new(result: Result<Output, SqlError>) -> Answer {
-        Answer { result, work: Work::default(), schema: None }
+        Answer { result, work: Work::default(), schema: None, is_outdated: false }
+    }
+
+    /// Returns a checksum of the result, for the trace hash.
+    pub fn digest(&self) -> u64 {
+        let Ok(output) = &self.result else { return 0 };
+        let mut bytes = output.affected.unwrap_or(u64::MAX).to_be_bytes().to_vec();
+        output
+            .rows
+            .iter()
+            .flat_map(|row| row.iter())
+            .for_each(|value| encode(value, Collation::Binary, &mut bytes));
+        checksum(&bytes)
     }
 
     /// Returns the size of the reply's payload.

@@ -107,6 +107,10 @@ impl Order {
     }
 }
 
+pub(crate) fn checksum(bytes: &[u8]) -> u64 {
+    fastmurmur3::murmur3_x64_128(bytes, 0) as u64
+}
+
 /// Returns the bytes of one value in ascending order.
 pub fn encoded(value: &Value, collation: Collation) -> Vec<u8> {
     let mut bytes = Vec::new();

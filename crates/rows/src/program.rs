@@ -67,8 +67,10 @@ pub trait Program: fmt::Debug {
     /// Runs the program on the rows of one server.
     fn run(&self, session: &Session, storage: &mut dyn Storage) -> Result<Output, Stop>;
 
-    /// Runs the program at a proxy.
-    fn coordinate(self: Rc<Self>, session: &Session, shards: &mut dyn Shards) -> Result<Output, Stop>;
+    /// Runs the program at a proxy. What a proxy itself sends to shards never gets there.
+    fn coordinate(self: Rc<Self>, _session: &Session, _shards: &mut dyn Shards) -> Result<Output, Stop> {
+        unreachable!("a proxy sends its own programs only to servers")
+    }
 }
 
 /// A program on its way to a node.
@@ -78,7 +80,28 @@ pub struct Call {
     pub session: Session,
     /// The schema version and the keyspace IDs that a proxy has assumed for the shard. A server that has others
     /// does not run the program.
-    pub assumes: Option<(u64, RangeInclusive<u32>)>,
+    pub assumes: Option<(Option<u64>, RangeInclusive<u32>)>,
+}
+
+impl Call {
+    /// Runs the program on a server. Returns `None` if the storage has interrupted it.
+    pub fn run(&self, storage: &mut dyn Storage) -> Option<Answer> {
+        let is_outdated = self
+            .assumes
+            .as_ref()
+            .and_then(|(version, _)| *version)
+            .is_some_and(|version| version != version_of(storage.schema().as_ref()));
+        let result = match if is_outdated {
+            Ok(Output::default())
+        } else {
+            self.program.run(&self.session, storage)
+        } {
+            Ok(output) => Ok(output),
+            Err(Stop::Error(error)) => Err(*error),
+            Err(Stop::Interrupted) => return None,
+        };
+        Some(Answer { schema: storage.schema(), is_outdated, ..Answer::new(result) })
+    }
 }
 
 /// How the calls of one round relate to the statement's transaction.

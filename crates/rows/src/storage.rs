@@ -114,6 +114,9 @@ pub enum Locked {
 pub trait Storage {
     fn schema(&self) -> Option<Rc<dyn Schema>>;
 
+    /// Returns the keyspace IDs of the rows that the server owns.
+    fn owned(&self) -> RangeInclusive<u32>;
+
     /// Takes a table's metadata lock until the transaction ends. A schema change takes it exclusively.
     fn use_table(&mut self, table: IndexId, is_exclusive: bool) -> Result<(), Stop>;
 
@@ -170,6 +173,10 @@ fn read_only<T>() -> Result<T, Stop> {
 impl Storage for ReadOnly<'_> {
     fn schema(&self) -> Option<Rc<dyn Schema>> {
         self.store.schema()
+    }
+
+    fn owned(&self) -> RangeInclusive<u32> {
+        self.owned.clone()
     }
 
     fn use_table(&mut self, _: IndexId, is_exclusive: bool) -> Result<(), Stop> {

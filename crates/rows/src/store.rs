@@ -1,8 +1,8 @@
 //! The ordered store of one node: its committed rows, index entries, sequences and schema.
 
-use crate::key::Key;
+use crate::key::{Key, checksum, encode};
 use crate::program::Schema;
-use crate::value::{Row, bytes_of};
+use crate::value::{Collation, Row, bytes_of};
 use immutable_chunkmap::map::Map;
 use std::fmt;
 use std::ops::{Bound, RangeInclusive};
@@ -42,24 +42,39 @@ pub struct Stored {
 }
 
 impl Stored {
+    /// Returns a checksum, which is the same on every node that has the same content.
+    pub fn digest(&self, key: &Key) -> u64 {
+        let mut bytes = key.bytes().to_vec();
+        match &self.content {
+            Content::Row(row) => row.iter().for_each(|value| encode(value, Collation::Binary, &mut bytes)),
+            Content::Pointer(_) => {}
+            Content::Counter(last) => bytes.extend(last.to_be_bytes()),
+            Content::Schema(schema) => bytes.extend(schema.version().to_be_bytes()),
+        }
+        checksum(&bytes)
+    }
+
     /// Returns whether it belongs to a shard that owns these keyspace IDs.
     pub fn is_within(&self, range: &RangeInclusive<u32>) -> bool {
         self.point.is_none_or(|point| range.contains(&point))
     }
 }
 
-/// One write, as a log carries it: the key and its after-image, or `None` for a delete.
+/// One write, as a log carries it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Change {
     pub key: Key,
-    pub stored: Option<Stored>,
+    /// The after-image, or `None` for a delete.
+    pub content: Option<Content>,
+    /// See [`Stored::point`].
+    pub point: Option<u32>,
 }
 
 /// Bytes that a store adds to each row or index entry, for its header and version.
 const HEADER_BYTES: u32 = 24;
 
-fn bytes(key: &Key, stored: Option<&Stored>) -> u32 {
-    let content = match stored.map(|stored| &stored.content) {
+fn bytes(key: &Key, content: Option<&Content>) -> u32 {
+    let content = match content {
         Some(Content::Row(row)) => bytes_of(row),
         _ => key.bytes().len() as u32,
     };
@@ -67,9 +82,13 @@ fn bytes(key: &Key, stored: Option<&Stored>) -> u32 {
 }
 
 impl Change {
+    pub fn write(key: &Key, stored: &Stored) -> Change {
+        Change { key: key.clone(), content: Some(stored.content.clone()), point: stored.point }
+    }
+
     /// Returns the size of the change in a log or a message.
     pub fn bytes(&self) -> u32 {
-        bytes(&self.key, self.stored.as_ref())
+        bytes(&self.key, self.content.as_ref())
     }
 }
 
@@ -119,14 +138,14 @@ impl Store {
         if let Content::Counter(last) = self.get(key)?.content { Some(last) } else { None }
     }
 
-    pub fn apply(&mut self, Change { key, stored }: &Change) {
-        let before = match stored {
-            Some(stored) => {
-                self.bytes += u64::from(bytes(key, Some(stored)));
-                self.entries.insert_cow(key.clone(), stored.clone())
+    pub fn apply(&mut self, Change { key, content, point }: &Change) {
+        let before = match content {
+            Some(content) => {
+                self.bytes += u64::from(bytes(key, Some(content)));
+                self.entries.insert_cow(key.clone(), Stored { content: content.clone(), point: *point })
             }
             None => self.entries.remove_cow(key),
         };
-        self.bytes -= before.map_or(0, |before| u64::from(bytes(key, Some(&before))));
+        self.bytes -= before.map_or(0, |before| u64::from(bytes(key, Some(&before.content))));
     }
 }

@@ -215,6 +215,8 @@ impl Narrator {
                 }
                 told
             }
+            // The ledger does not follow the rows of typed statements.
+            Notable::PromotionLost { .. } if run.blueprint().traffic.has_console => return None,
             Notable::PromotionLost { lost: 0, shard } if self.receiving.contains(&(part?, *shard)) => {
                 return None;
             }

@@ -14,10 +14,11 @@ use super::command::{COMMANDS_MAX, Command, LoggedCommand};
 use super::frame::Line;
 use super::schedule::FaultSchedule;
 use super::state::State;
+use faultline_cluster::message::Control;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::world::traffic;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
-use faultline_engine::{SimDuration, SimTime};
+use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::error::ScenarioError;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::prices::PriceSheet;
@@ -130,6 +131,27 @@ impl Session {
             return Err(ScenarioError::wrong("script", text!("worker.part-not-loaded")));
         }
         Session::prepare(scenario, seed, commands, recording, ClusterRun::without_script)
+    }
+
+    /// Opens a run whose stores take the statements of a console. It cannot be rewound, because those are no commands.
+    pub fn open_for_console(scenario: Scenario, seed: Option<u64>) -> Result<Session, ScenarioError> {
+        let mut session = Session::prepare(
+            scenario,
+            seed,
+            Vec::new(),
+            None,
+            |scenario, section, traffic, prices, seed, bucket| {
+                let traffic = Rc::new(Traffic { has_console: true, ..Traffic::clone(traffic) });
+                ClusterRun::without_script(scenario, section, &traffic, prices, seed, bucket)
+            },
+        )?;
+        session.without_checkpoints();
+        Ok(session)
+    }
+
+    /// Gives a node of a [console's run](Session::open_for_console) a command.
+    pub fn control(&mut self, cluster: usize, node: NodeId, control: Control) {
+        self.state.clusters[cluster].control(node, control);
     }
 
     /// Opens a run at time zero, without extending its end to the end of the scenario's script.

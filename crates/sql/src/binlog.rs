@@ -9,6 +9,7 @@
 
 use crate::two_phase::Decider;
 use faultline_raft::Members;
+use faultline_rows::store;
 use faultline_workload::operation::{Cell, KeyId, Versioned};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
@@ -73,11 +74,20 @@ impl Change {
 }
 
 /// The binlog payload of an explicit transaction: its rows, and its commit or two-phase commit step.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Logged {
     pub id: TransactionId,
     pub stage: CommitStep,
     pub rows: Vec<(KeyId, Cell)>,
+    /// What it changes in the tables that statements have created.
+    pub changes: Vec<store::Change>,
+}
+
+impl Logged {
+    /// Creates the payload of changes that the server makes itself, such as imported rows.
+    pub fn internal(changes: Vec<store::Change>) -> Logged {
+        Logged { id: TransactionId::default(), stage: CommitStep::Commit, rows: Vec::new(), changes }
+    }
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -98,7 +108,7 @@ impl CommitStep {
 }
 
 /// One transaction in the binlog.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Debug)]
 pub struct Entry {
     pub key: KeyId,
     pub change: Change,
@@ -134,6 +144,14 @@ impl Entry {
         self.change.is_of_a_row().then(|| (self.key, self.row())).into_iter().chain(several.copied())
     }
 
+    /// Returns the changes that applying this entry makes in the tables that statements have created.
+    pub fn changes(&self) -> &[store::Change] {
+        self.transaction
+            .as_ref()
+            .filter(|logged| logged.stage.commits())
+            .map_or(&[], |logged| &logged.changes)
+    }
+
     /// Returns the entry's rows that clients wrote, excluding rows imported or removed by resharding.
     pub fn writes(&self) -> impl Iterator<Item = (KeyId, Cell)> + '_ {
         self.rows().filter(|_| matches!(self.change, Change::Write | Change::Transaction))
@@ -167,8 +185,10 @@ impl Entry {
 
     /// Returns the entry's size in bytes, both in the log and on the wire.
     pub fn bytes(&self) -> u32 {
-        let rows = self.transaction.iter().flat_map(|logged| &logged.rows);
-        rows.fold(40 + self.cell.bytes, |sum, (_, cell)| sum.saturating_add(28).saturating_add(cell.bytes))
+        let Some(logged) = &self.transaction else { return 40 + self.cell.bytes };
+        let rows = logged.rows.iter().map(|(_, cell)| cell.bytes.saturating_add(28));
+        rows.chain(logged.changes.iter().map(store::Change::bytes))
+            .fold(40 + self.cell.bytes, u32::saturating_add)
     }
 }
 

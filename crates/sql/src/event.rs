@@ -5,8 +5,9 @@ use super::record::SqlRecord;
 use super::shard_map::KeyRange;
 use faultline_engine::{DiskImage, NodeId, Process, SimDuration, SimTime, Ticket};
 use faultline_raft::Synced;
-use faultline_workload::operation::{KeyId, Number, Request, Response, Selected};
+use faultline_workload::operation::{KeyId, Number, OperationId, Request, Response, Selected};
 use faultline_workload::route::Topology;
+use faultline_workload::statement::Answered;
 use faultline_workload::steps::Stepped;
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
@@ -489,6 +490,10 @@ pub enum SqlTimer {
     InDoubt {
         transaction: TransactionId,
     },
+    /// A query proxy runs a SQL statement again, with a newer shard map.
+    Reroute {
+        statement: OperationId,
+    },
     /// A query proxy sends its logged commit decision to the shards.
     Announce {
         transaction: TransactionId,
@@ -550,13 +555,15 @@ pub enum SqlToken {
     DecisionLogged { transaction: TransactionId },
     /// The commit decisions that a query proxy read at startup are synced to disk.
     DecisionsRecovered,
+    /// A core has done the work for the rows that a SQL statement has examined and written.
+    Evaluated { operation: Ticket },
 }
 
 faultline_engine::trait_alias! {
     /// A process type that can host the roles of a SQL cluster.
     pub trait SqlHost = Process<
         Message: From<SqlMessage> + From<Response> + From<Request> + From<Selected> + From<Stepped>
-            + From<Rc<Topology>>,
+            + From<Rc<Topology>> + From<Answered>,
         Timer: From<SqlTimer>,
         Token: From<SqlToken>,
         Output: From<SqlEvent>,

@@ -5,6 +5,10 @@ use super::config_service::member::Agreement;
 use super::shard_map::{KeyRange, ShardEntry, ShardMap};
 use super::tables::{Outline, Tables};
 use faultline_engine::{NodeId, SimDuration, SimTime, Ticket, Transport};
+use faultline_rows::answer::Answer;
+use faultline_rows::key::Key;
+use faultline_rows::program::Call;
+use faultline_rows::store::Change;
 use faultline_workload::operation::{Cell, HEADER_BYTES, KeyId, Number, Request, Response, SelectedRow};
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
@@ -50,6 +54,17 @@ impl Row {
             number: cell.content.number,
         }
     }
+}
+
+/// A SQL statement on its way to a shard, with the fields of [`SqlMessage::Query`] and [`SqlMessage::Execute`].
+#[derive(Clone, Debug)]
+pub struct Routed {
+    pub ticket: Ticket,
+    pub request: Request,
+    pub call: Rc<Call>,
+    pub stamp: u32,
+    pub epoch: u32,
+    pub remaining: Remaining,
 }
 
 /// A MySQL server's answer to a health check.
@@ -132,6 +147,15 @@ pub enum SqlMessage {
         ticket: Ticket,
         response: Response,
         rows: Rc<[Row]>,
+    },
+    /// Query proxy to shard proxy, or any proxy to MySQL: a SQL statement, or the shard's part of one. If it does
+    /// not run, the reply is that of a query.
+    Statement(Box<Routed>),
+    /// The answer of a statement that has run, sent by MySQL and forwarded by the shard proxy.
+    Answer {
+        ticket: Ticket,
+        response: Response,
+        answer: Rc<Answer>,
     },
     /// MySQL to a direct caller: asks it to log in on a new connection.
     Greeting {
@@ -342,6 +366,8 @@ pub enum SqlMessage {
         id: u64,
         range: KeyRange,
         from: u32,
+        /// The first entry of the tables to copy, once all keys of the key space are copied.
+        from_entry: Option<Key>,
     },
     /// Source to target of a range move: a chunk of rows, the next index (`None` at the end), and the
     /// source's last executed transaction.
@@ -350,6 +376,8 @@ pub enum SqlMessage {
         from: u32,
         rows: Rc<[(KeyId, Cell)]>,
         next: Option<u32>,
+        changes: Rc<[Change]>,
+        next_entry: Option<Key>,
         sequence: u64,
     },
     /// Target to source of a range move: requests the range's transactions after `after`.
@@ -403,10 +431,11 @@ impl SqlMessage {
 
     pub fn class(&self) -> u8 {
         match self {
-            SqlMessage::Query { .. } | SqlMessage::Execute { .. } => CLASS_QUERY,
-            SqlMessage::QueryReply { .. } | SqlMessage::ExecuteReply { .. } | SqlMessage::Rows { .. } => {
-                CLASS_REPLY
-            }
+            SqlMessage::Query { .. } | SqlMessage::Execute { .. } | SqlMessage::Statement(_) => CLASS_QUERY,
+            SqlMessage::QueryReply { .. }
+            | SqlMessage::ExecuteReply { .. }
+            | SqlMessage::Rows { .. }
+            | SqlMessage::Answer { .. } => CLASS_REPLY,
             SqlMessage::Pull { .. }
             | SqlMessage::Replicate { .. }
             | SqlMessage::Batch { .. }
@@ -433,11 +462,15 @@ impl SqlMessage {
         HEADER_BYTES
             + match self {
                 SqlMessage::Query { request, .. } | SqlMessage::Execute { request, .. } => 30 + request.bytes,
-                SqlMessage::QueryReply { response, .. } | SqlMessage::ExecuteReply { response, .. } => {
-                    30 + response.bytes
-                }
+                SqlMessage::QueryReply { response, .. }
+                | SqlMessage::ExecuteReply { response, .. }
+                | SqlMessage::Answer { response, .. } => 30 + response.bytes,
                 SqlMessage::Rows { rows, .. } => 30 + total(rows.iter().map(|row| 16 + row.bytes)),
-                SqlMessage::CopyRows { rows, .. } => total(rows.iter().map(|(_, row)| 28 + row.bytes)),
+                SqlMessage::Statement(routed) => 30 + routed.request.bytes,
+                SqlMessage::SnapshotOffer { outline, .. } => 20 + outline.bytes(),
+                SqlMessage::CopyRows { rows, changes, .. } => {
+                    total(rows.iter().map(|(_, row)| 28 + row.bytes).chain(changes.iter().map(Change::bytes)))
+                }
                 SqlMessage::Replay { entries: Some(entries), .. } => total(entries.iter().map(Entry::bytes)),
                 SqlMessage::Replicate { entry, .. } => entry.bytes(),
                 SqlMessage::BackupEntries { entries, .. } | SqlMessage::BackupLog { entries, .. } => {

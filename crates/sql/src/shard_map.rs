@@ -8,6 +8,7 @@ use faultline_engine::order::places_by;
 use faultline_tables::data::Placement;
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
+use std::ops::RangeInclusive;
 
 /// How a key is mapped to its keyspace ID.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -48,6 +49,10 @@ impl KeyRange {
     #[inline]
     pub fn contains(self, point: u32) -> bool {
         (self.from..=self.to).contains(&point)
+    }
+
+    pub fn points(self) -> RangeInclusive<u32> {
+        self.from..=self.to
     }
 
     /// Returns the key ranges that the source and target shards own after this range has moved between them.

@@ -6,6 +6,7 @@ use super::two_phase::Records;
 use faultline_engine::Sparse;
 use faultline_engine::paged::PAGE_ENTRIES;
 use faultline_raft::StateMachine;
+use faultline_rows::store::Store;
 use faultline_workload::operation::{Cell, KeyId};
 use faultline_workload::transaction::TransactionId;
 use std::fmt;
@@ -23,6 +24,8 @@ pub struct Tables {
     /// The number of the last schema change that was made; zero if there was none.
     schema: u64,
     two_phase: Option<Rc<Records>>,
+    /// The rows, indexes and schema of the tables that statements have created.
+    store: Store,
 }
 
 /// Overhead in bytes per stored row: key, version and lengths.
@@ -35,6 +38,14 @@ pub struct Outline {
     rows: usize,
     has_ghost: bool,
     schema: u64,
+    store: Store,
+}
+
+impl Outline {
+    /// Returns the size of the tables that statements have created, which are sent in one piece.
+    pub fn bytes(&self) -> u32 {
+        self.store.bytes().min((u32::MAX / 2).into()) as u32
+    }
 }
 
 impl fmt::Debug for Tables {
@@ -59,13 +70,17 @@ impl StateMachine for Tables {
 impl Tables {
     /// Creates empty tables with room for `rows` keys.
     pub fn empty(rows: usize) -> Tables {
-        Tables { rows: Sparse::default(), keys: rows, ghost: None, schema: 0, two_phase: None }
+        Tables { keys: rows, ..Tables::default() }
     }
 
     /// Returns a row, or an empty cell if the key was never written.
     #[inline]
     pub fn row(&self, key: KeyId) -> Cell {
         self.rows.value(key)
+    }
+
+    pub fn store(&self) -> &Store {
+        &self.store
     }
 
     pub fn schema(&self) -> u64 {
@@ -80,7 +95,7 @@ impl Tables {
     /// Returns the size in bytes of a dump of the written rows, including per-row overhead.
     pub fn bytes(&self) -> u64 {
         let written = self.rows.values().filter(|row| row.content.version > 0);
-        written.map(|row| ROW_BYTES + u64::from(row.bytes)).sum()
+        written.map(|row| ROW_BYTES + u64::from(row.bytes)).sum::<u64>() + self.store.bytes()
     }
 
     /// Returns whether the ghost table has the same rows as the table.
@@ -127,6 +142,7 @@ impl Tables {
             self.extend_to(key as usize + 1);
             *self.rows.entry(key) = cell;
         }
+        entry.changes().iter().for_each(|change| self.store.apply(change));
         if let Some(logged) = entry.transaction.as_ref().filter(|logged| logged.stage != CommitStep::Commit) {
             Rc::make_mut(self.two_phase.get_or_insert_default()).apply(logged);
         }
@@ -147,6 +163,7 @@ impl Tables {
             rows: self.keys,
             has_ghost: self.ghost.is_some(),
             schema: self.schema,
+            store: self.store.clone(),
         }
     }
 
@@ -156,6 +173,7 @@ impl Tables {
             ghost: outline.has_ghost.then(Sparse::default),
             schema: outline.schema,
             two_phase: outline.two_phase,
+            store: outline.store,
             ..Tables::empty(outline.rows)
         }
     }

@@ -6,7 +6,7 @@
 //! makes every read a locking read.
 
 use crate::index::{Rank, SUPREMUM};
-use crate::locks::{Lock, Mode, Span};
+use crate::locks::{Lock, Mode, Record, Span};
 use crate::manager::{Engine, Isolation, Manager, Reply, Stop};
 use faultline_workload::operation::{Cause, Cell, KeyId, OperationKind, Precondition, Request};
 use faultline_workload::transaction::TransactionId;
@@ -72,11 +72,13 @@ impl Manager {
     /// Returns whether a lock is inherited as a gap lock when its record leaves the index. Duplicate-key
     /// checks need that at every isolation level.
     pub(crate) fn keeps_gap(&self, lock: &Lock) -> bool {
-        let statement = self.transactions[&lock.owner].statement;
-        let is_inserting = statement.is_some_and(|request| request.precondition == Precondition::RowIsAbsent);
+        let owner = &self.transactions[&lock.owner];
+        let is_inserting =
+            owner.statement.is_some_and(|request| request.precondition == Precondition::RowIsAbsent)
+                || owner.program.as_ref().is_some_and(|running| running.is_inserting);
         self.engine == Engine::MySql
             && lock.span != Span::InsertIntention
-            && (self.locks_gaps() || is_inserting)
+            && (owner.isolation >= Some(Isolation::RepeatableRead) || is_inserting)
     }
 
     /// Locks a row, or the gap where it would be, and returns its latest version.
@@ -86,11 +88,11 @@ impl Manager {
         if self.index.contains(rank) {
             let lock = Lock::new(id, mode, Span::Record);
             self.make_explicit(rank);
-            let was_held = self.locks.holds(rank, lock);
+            let was_held = self.locks.holds(&Record::Key(rank), lock);
             self.lock(rank, lock)?;
             // Below repeatable read, a row that does not match is not kept locked.
             if !self.locks_gaps() && !was_held && !self.versions.current(key).exists() {
-                self.locks.release(rank, id);
+                self.locks.release(&Record::Key(rank), id);
             }
         } else if self.locks_gaps() {
             self.lock(self.index.seek(rank), Lock::new(id, mode, Span::Gap))?;
@@ -124,8 +126,10 @@ impl Manager {
         if !self.index.contains(rank) {
             let next = self.index.seek(rank);
             let intention = Lock::new(id, Mode::Exclusive, Span::InsertIntention);
-            self.locks.await_turn(next, intention).map_err(|blocker| Stop::Waits { on: next, blocker })?;
-            self.locks.split_gap(rank, next);
+            self.locks
+                .await_turn(&Record::Key(next), intention)
+                .map_err(|blocker| Stop::Waits { on: Record::Key(next), blocker })?;
+            self.locks.split_gap(&Record::Key(rank), &Record::Key(next));
             return Ok(());
         }
         self.lock(rank, Lock::new(id, mode, Span::Record))?;
@@ -134,15 +138,19 @@ impl Manager {
         }
         // Reuse the delete-marked record.
         let exclusive = Lock::new(id, Mode::Exclusive, Span::Record);
-        if self.locks.holds(rank, exclusive) {
+        if self.locks.holds(&Record::Key(rank), exclusive) {
             return Ok(());
         }
-        self.locks.await_turn(rank, exclusive).map_err(|blocker| Stop::Waits { on: rank, blocker })
+        self.locks
+            .await_turn(&Record::Key(rank), exclusive)
+            .map_err(|blocker| Stop::Waits { on: Record::Key(rank), blocker })
     }
 
     fn lock(&mut self, rank: Rank, lock: Lock) -> Result<(), Stop> {
         self.make_explicit(rank);
-        self.locks.acquire(rank, lock).map_err(|blocker| Stop::Waits { on: rank, blocker })
+        self.locks
+            .acquire(&Record::Key(rank), lock)
+            .map_err(|blocker| Stop::Waits { on: Record::Key(rank), blocker })
     }
 
     /// Converts the implicit lock on an uncommitted record into an explicit lock of its writer, before
@@ -150,14 +158,14 @@ impl Manager {
     fn make_explicit(&mut self, rank: Rank) {
         let written = self.keys.order().get(rank as usize).and_then(|key| self.versions.uncommitted(*key));
         let lock = written.map(|version| Lock::new(version.writer, Mode::Exclusive, Span::Record));
-        if let Some(lock) = lock.filter(|lock| !self.locks.holds(rank, *lock)) {
-            self.locks.grant(rank, lock);
+        if let Some(lock) = lock.filter(|lock| !self.locks.holds(&Record::Key(rank), *lock)) {
+            self.locks.grant(&Record::Key(rank), lock);
         }
     }
 
     /// Records an intention lock on the table. Such locks never conflict here, but add to the weight that
     /// selects a deadlock victim.
-    fn lock_table(&mut self, id: TransactionId, mode: Mode) {
+    pub(crate) fn lock_table(&mut self, id: TransactionId, mode: Mode) {
         let held = &mut self.transaction(id).table_locks;
         if held.iter().all(|other| *other < mode) {
             held.push(mode);

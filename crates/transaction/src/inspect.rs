@@ -1,6 +1,7 @@
 //! Read-only access for observers to a server's row versions, locks and lock waits.
 
 pub use crate::locks::Mode;
+use crate::locks::Record;
 use crate::manager::Manager;
 use faultline_workload::operation::{Cell, KeyId};
 use faultline_workload::transaction::TransactionId;
@@ -17,7 +18,7 @@ pub struct HeldLock {
 impl Manager {
     /// Returns the transaction that `id` is waiting for, if any.
     pub fn blocker(&self, id: TransactionId) -> Option<TransactionId> {
-        Some(self.transactions.get(&id)?.wait?.blocker)
+        Some(self.transactions.get(&id)?.wait.as_ref()?.blocker)
     }
 
     /// Returns whether a transaction is part of a deadlock that has not been broken yet.
@@ -30,7 +31,7 @@ impl Manager {
         let rank = self.keys.rank(key);
         self.transactions
             .values()
-            .filter(|transaction| transaction.wait.is_some_and(|wait| wait.on == rank))
+            .filter(|transaction| transaction.wait.as_ref().is_some_and(|wait| wait.on == Record::Key(rank)))
             .count()
     }
 
@@ -68,9 +69,9 @@ impl Manager {
     pub fn locks_on(&self, key: KeyId) -> Vec<HeldLock> {
         let rank = self.index.seek(self.keys.rank(key));
         let is_gap = rank != self.keys.rank(key);
-        let granted = self.locks.queue(rank).iter().filter(|lock| !lock.is_waiting);
-        let explicit =
-            granted.filter(|lock| if is_gap { lock.covers_gap() } else { lock.covers_record(rank) });
+        let granted = self.locks.queue(&Record::Key(rank)).iter().filter(|lock| !lock.is_waiting);
+        let explicit = granted
+            .filter(|lock| if is_gap { lock.covers_gap() } else { lock.covers_record(&Record::Key(rank)) });
         let implicit = self.uncommitted(key).map(|(writer, _)| (writer, Mode::Exclusive));
         let mut held: Vec<HeldLock> = Vec::new();
         for (owner, mode) in explicit.map(|lock| (lock.owner, lock.mode)).chain(implicit) {

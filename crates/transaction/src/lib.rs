@@ -5,13 +5,17 @@
 //! that snapshots still need, and `index` the key order. `innodb` runs statements as MySQL does, using the
 //! record and gap `locks`. `postgresql` runs them with first-updater-wins, plus `ssi` at the serializable
 //! level. [`inspect`] exposes this state to observers.
+//!
+//! `programs` runs SQL statements under the same locks, on the versions of rows and index entries in `entries`.
 
+mod entries;
 mod index;
 mod innodb;
 pub mod inspect;
 mod locks;
 mod manager;
 mod postgresql;
+mod programs;
 mod ssi;
 mod versions;
 

@@ -4,29 +4,25 @@
 //! waiting transaction has one edge in the wait-for graph, so a deadlock through a second holder of a shared
 //! lock is found only after the first holder ends.
 
+use crate::entries::Entries;
 use crate::index::{Index, Rank};
-use crate::locks::{Lock, LockTable, Mode, Span};
+use crate::locks::{Lock, LockTable, Mode, Record, Span};
+use crate::programs::{Running, TableWrites};
 use crate::ssi::Ssi;
 use crate::versions::{Timestamp, Version, Versions};
+use faultline_rows::answer::Answer;
+pub use faultline_rows::program::Isolation;
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{Cause, Cell, KeyId, OperationKind, Request, Versioned};
 use faultline_workload::transaction::TransactionId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::rc::Rc;
 
 /// The database whose concurrency control a server models.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Engine {
     MySql,
     PostgreSql,
-}
-
-/// An isolation level, from the weakest to the strongest.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub enum Isolation {
-    ReadUncommitted,
-    ReadCommitted,
-    RepeatableRead,
-    Serializable,
 }
 
 /// The result of a statement. Uncommitted rows have version zero.
@@ -41,6 +37,8 @@ pub enum Reply {
     },
     /// A write whose condition failed against this row version. The transaction stays open.
     Unmatched(Cause, Versioned),
+    /// The answer of a SQL statement. After an error, its writes are undone and the transaction stays open.
+    Answered(Rc<Answer>),
 }
 
 /// A notification from the transaction manager to its server.
@@ -54,7 +52,7 @@ pub enum Event {
 
 /// The reason why a statement did not finish: it must wait for a lock, or it failed.
 pub(crate) enum Stop {
-    Waits { on: Rank, blocker: TransactionId },
+    Waits { on: Record, blocker: TransactionId },
     Fails(Cause),
 }
 
@@ -64,9 +62,9 @@ impl From<Cause> for Stop {
     }
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct Wait {
-    pub on: Rank,
+    pub on: Record,
     pub blocker: TransactionId,
     /// The wait's sequence number, in order of starting.
     number: u64,
@@ -76,6 +74,8 @@ pub(crate) struct Wait {
 pub(crate) struct Transaction {
     /// Whether the transaction is a single statement without `begin`.
     pub is_autocommit: bool,
+    /// The server's level, unless its first SQL statement has named another.
+    pub isolation: Option<Isolation>,
     pub snapshot: Option<Timestamp>,
     /// The statement in progress, and whether it has waited for a lock.
     pub statement: Option<Request>,
@@ -88,6 +88,9 @@ pub(crate) struct Transaction {
     /// Keys that the transaction inserted while its snapshot still shows a row that another transaction has
     /// since deleted. A scan returns both rows.
     pub doubled: Vec<KeyId>,
+    /// The SQL statement in progress.
+    pub program: Option<Box<Running>>,
+    pub tables: Option<Box<TableWrites>>,
 }
 
 /// The transaction manager of one database server: its transactions, row versions and locks.
@@ -98,12 +101,14 @@ pub struct Manager {
     pub(crate) keys: KeySpace,
     pub(crate) versions: Versions,
     pub(crate) index: Index,
+    /// The rows and index entries of tables.
+    pub(crate) entries: Entries,
     pub(crate) locks: LockTable,
     pub(crate) ssi: Ssi,
     /// Whether PostgreSQL's planner prefers a sequential scan to the index.
     pub(crate) scans_table: bool,
     pub(crate) transactions: BTreeMap<TransactionId, Transaction>,
-    clock: Timestamp,
+    pub(crate) clock: Timestamp,
     snapshots: BTreeSet<(Timestamp, TransactionId)>,
     /// The edges of the wait-for graph, as (blocker, waiter) pairs.
     waiters: BTreeSet<(TransactionId, TransactionId)>,
@@ -137,6 +142,7 @@ impl Manager {
             isolation: isolation.max(weakest),
             versions,
             index,
+            entries: Entries::default(),
             locks: LockTable::new(keys.len()),
             keys,
             ssi: Ssi::default(),
@@ -155,13 +161,20 @@ impl Manager {
 
     /// Opens a transaction. It takes no snapshot and no lock yet.
     pub fn begin(&mut self, id: TransactionId, is_autocommit: bool) {
-        self.transactions.insert(id, Transaction { is_autocommit, ..Transaction::default() });
+        self.transactions.insert(
+            id,
+            Transaction { is_autocommit, isolation: Some(self.isolation), ..Transaction::default() },
+        );
     }
 
     /// Runs a read, range query or write in an open transaction that has no other statement in progress.
     pub fn execute(&mut self, id: TransactionId, request: Request) {
         let transaction = self.transaction(id);
         (transaction.statement, transaction.has_waited) = (Some(request), false);
+        self.start(id);
+    }
+
+    pub(crate) fn start(&mut self, id: TransactionId) {
         self.runnable.push_back(id);
         self.run();
     }
@@ -196,7 +209,7 @@ impl Manager {
         for (key, cell) in rows {
             let rank = self.keys.rank(*key);
             self.index.insert(rank);
-            self.locks.grant(rank, Lock::new(id, Mode::Exclusive, Span::Record));
+            self.locks.grant(&Record::Key(rank), Lock::new(id, Mode::Exclusive, Span::Record));
             self.versions.write(*key, Version { cell: *cell, writer: id, ..Version::default() });
             self.transaction(id).written.push(*key);
         }
@@ -210,6 +223,7 @@ impl Manager {
             row.cell.content.version = version;
             self.install_version(key, row);
         }
+        self.commit_entries(id);
         self.ssi.commit(id, self.clock);
         self.end(id);
         self.run();
@@ -253,6 +267,9 @@ impl Manager {
                 self.remove_record(self.keys.rank(key));
             }
         }
+        for key in self.entries.purge_deleted(oldest) {
+            self.remove_entry(&key);
+        }
         self.run();
     }
 
@@ -268,7 +285,7 @@ impl Manager {
         snapshot
     }
 
-    fn oldest_snapshot(&self) -> Timestamp {
+    pub(crate) fn oldest_snapshot(&self) -> Timestamp {
         self.snapshots.first().map_or(self.clock, |(snapshot, _)| *snapshot)
     }
 
@@ -320,17 +337,17 @@ impl Manager {
     }
 
     fn run_statement(&mut self, id: TransactionId) {
-        let Some(request) = self.transactions.get(&id).and_then(|transaction| transaction.statement) else {
-            return;
-        };
-        let result = match self.engine {
-            Engine::MySql => self.run_in_innodb(id, &request),
-            Engine::PostgreSql => self.run_in_postgresql(id, &request),
+        let Some(transaction) = self.transactions.get(&id) else { return };
+        let result = match (transaction.statement, self.engine) {
+            (Some(request), Engine::MySql) => self.run_in_innodb(id, &request),
+            (Some(request), Engine::PostgreSql) => self.run_in_postgresql(id, &request),
+            (None, _) if transaction.program.is_some() => self.run_program(id),
+            (None, _) => return,
         };
         match result {
             Ok(reply) => {
                 self.transaction(id).statement = None;
-                if self.isolation < Isolation::RepeatableRead {
+                if self.transaction(id).isolation < Some(Isolation::RepeatableRead) {
                     self.release_snapshot(id);
                 }
                 self.events.push_back(Event::Answered(id, Ok(reply)));
@@ -352,7 +369,7 @@ impl Manager {
 
     fn undo(&mut self, id: TransactionId) {
         let Some(transaction) = self.transactions.get_mut(&id) else { return };
-        transaction.statement = None;
+        (transaction.statement, transaction.program) = (None, None);
         for key in std::mem::take(&mut transaction.written).into_iter().rev() {
             self.versions.take_uncommitted(key);
             let latest = self.versions.latest(key);
@@ -361,6 +378,7 @@ impl Manager {
                 self.remove_record(self.keys.rank(key));
             }
         }
+        self.undo_entries(id, 0, true);
         self.ssi.remove(id);
         self.end(id);
     }
@@ -369,8 +387,11 @@ impl Manager {
     /// restart.
     fn remove_record(&mut self, rank: Rank) {
         self.index.remove(rank);
-        let next = self.index.seek(rank);
-        for lock in self.locks.take(rank) {
+        self.pass_locks_on(&Record::Key(rank), &Record::Key(self.index.seek(rank)));
+    }
+
+    pub(crate) fn pass_locks_on(&mut self, removed: &Record, next: &Record) {
+        for lock in self.locks.take(removed) {
             if self.keeps_gap(&lock) {
                 self.locks.grant(next, Lock::new(lock.owner, lock.mode, Span::Gap));
             }
@@ -386,7 +407,7 @@ impl Manager {
         self.locks.release_all(id);
         let mut waiting: Vec<(usize, Wait, TransactionId)> = Vec::new();
         for waiter in self.waiters_of(id) {
-            let wait = self.transactions[&waiter].wait.expect("an edge of the graph is a wait");
+            let wait = self.transactions[&waiter].wait.clone().expect("an edge of the graph is a wait");
             // InnoDB grants locks first to the waiter that blocks the most others (CATS, manual 17.7.6).
             let weight = if self.engine == Engine::MySql { self.held_up_by(waiter, id) } else { 0 };
             let place = waiting
@@ -394,7 +415,7 @@ impl Manager {
             waiting.insert(place, (weight, wait, waiter));
         }
         for (_, wait, waiter) in waiting {
-            match self.locks.grant_waiting(wait.on, waiter) {
+            match self.locks.grant_waiting(&wait.on, waiter) {
                 Ok(()) => self.resume(waiter),
                 Err(blocker) => self.set_wait(waiter, Some(Wait { blocker, ..wait })),
             }
@@ -402,27 +423,29 @@ impl Manager {
         self.transactions.remove(&id);
         let oldest = self.oldest_snapshot();
         self.versions.purge(oldest);
+        self.entries.purge(oldest);
         self.ssi.purge(oldest);
     }
 
     // The wait-for graph.
 
-    fn resume(&mut self, id: TransactionId) {
+    pub(crate) fn resume(&mut self, id: TransactionId) {
         self.set_wait(id, None);
         self.runnable.push_back(id);
     }
 
     fn set_wait(&mut self, id: TransactionId, wait: Option<Wait>) {
+        let blocker = wait.as_ref().map(|wait| wait.blocker);
         if let Some(before) = std::mem::replace(&mut self.transaction(id).wait, wait) {
             self.waiters.remove(&(before.blocker, id));
         }
-        if let Some(wait) = wait {
-            self.waiters.insert((wait.blocker, id));
+        if let Some(blocker) = blocker {
+            self.waiters.insert((blocker, id));
             self.unchecked.extend((self.engine == Engine::MySql).then_some(id));
         }
     }
 
-    fn waiters_of(&self, blocker: TransactionId) -> impl Iterator<Item = TransactionId> + '_ {
+    pub(crate) fn waiters_of(&self, blocker: TransactionId) -> impl Iterator<Item = TransactionId> + '_ {
         let edges = self.waiters.range((blocker, TransactionId::default())..);
         edges.take_while(move |(head, _)| *head == blocker).map(|(_, waiter)| *waiter)
     }
@@ -442,7 +465,7 @@ impl Manager {
     pub(crate) fn cycle_through(&self, id: TransactionId) -> Option<Vec<TransactionId>> {
         let mut cycle = vec![id];
         while cycle.len() <= self.waiters.len() {
-            let blocker = self.transactions.get(cycle.last()?)?.wait?.blocker;
+            let blocker = self.transactions.get(cycle.last()?)?.wait.as_ref()?.blocker;
             if blocker == id {
                 return Some(cycle);
             }
@@ -454,7 +477,7 @@ impl Manager {
     /// Chooses the deadlock victim as InnoDB does: the lightest transaction in the cycle, and on a tie the
     /// one that started waiting last.
     fn victim(&self, cycle: &[TransactionId]) -> TransactionId {
-        let wait = |place: &usize| self.transactions[&cycle[*place]].wait.map(|wait| wait.number);
+        let wait = |place: &usize| self.transactions[&cycle[*place]].wait.as_ref().map(|wait| wait.number);
         let latest = (0..cycle.len()).max_by_key(wait).unwrap_or(0);
         let backwards = (0..cycle.len()).map(|step| cycle[(latest + cycle.len() - step) % cycle.len()]);
         let weight = |id: &TransactionId| {

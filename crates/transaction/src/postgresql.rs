@@ -5,7 +5,7 @@
 //! with the new version, and the higher levels fail: the first updater wins. There are no gap locks, and reads never wait.
 
 use crate::ROWS_PER_PAGE;
-use crate::locks::{Lock, Mode, Span};
+use crate::locks::{Lock, Mode, Record, Span};
 use crate::manager::{Isolation, Manager, Reply, Stop};
 use crate::ssi::Target;
 use crate::versions::{Timestamp, Version};
@@ -134,10 +134,10 @@ impl Manager {
     /// without joining a lock queue.
     fn lock_tuple(&mut self, id: TransactionId, key: KeyId) -> Result<(), Stop> {
         let rank = self.keys.rank(key);
-        if let Some(holder) = self.locks.queue(rank).iter().find(|lock| lock.owner != id) {
-            return Err(Stop::Waits { on: rank, blocker: holder.owner });
+        if let Some(holder) = self.locks.queue(&Record::Key(rank)).iter().find(|lock| lock.owner != id) {
+            return Err(Stop::Waits { on: Record::Key(rank), blocker: holder.owner });
         }
-        self.locks.grant(rank, Lock::new(id, Mode::Exclusive, Span::Record));
+        self.locks.grant(&Record::Key(rank), Lock::new(id, Mode::Exclusive, Span::Record));
         Ok(())
     }
 
@@ -159,7 +159,7 @@ impl Manager {
         self.ssi.check_doomed(id)?;
         let written = self.versions.uncommitted(key).map(|version| version.writer);
         if let Some(blocker) = written.filter(|writer| *writer != id) {
-            return Err(Stop::Waits { on: self.keys.rank(key), blocker });
+            return Err(Stop::Waits { on: Record::Key(self.keys.rank(key)), blocker });
         }
         self.ssi.write(id, Target::IndexPage(self.page_of(key)))?;
         self.ssi.write(id, Target::Table)?;

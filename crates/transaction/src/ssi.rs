@@ -9,6 +9,7 @@
 //! their page is full, which make a freshly loaded table fail more often for a while.
 
 use crate::versions::Timestamp;
+use faultline_rows::key::{IndexId, Key};
 use faultline_workload::operation::{Cause, KeyId};
 use faultline_workload::transaction::TransactionId;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -18,7 +19,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 const TUPLE_LOCKS_PER_PAGE_MAX: usize = 2;
 
 /// The object that a SIREAD lock covers: a tuple, a page or the table.
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Target {
     /// One version of a row.
     Tuple {
@@ -30,7 +31,18 @@ pub(crate) enum Target {
     /// An index page. Its lock also covers the gaps, and so conflicts with inserts.
     IndexPage(u32),
     Table,
+    /// One version of a row of a SQL table.
+    Row(Key, Timestamp),
+    /// The rows of a SQL table that fits on one page.
+    OnlyPage(IndexId),
+    /// A range of an index, with its gaps.
+    Range(Key, Key),
+    Relation(IndexId),
 }
+
+/// Maximum number of SIREAD locks on a transaction's rows and ranges before it locks whole tables
+/// (`max_pred_locks_per_relation`).
+const FINE_LOCKS_MAX: usize = 32;
 
 #[derive(Clone, Default)]
 struct Tracked {
@@ -104,8 +116,39 @@ impl Ssi {
                 target = Target::HeapPage(page);
             }
         }
-        own.locks.push(target);
+        own.locks.push(target.clone());
         self.locks.insert((target, id));
+    }
+
+    /// Locks a row or a range of a SQL table, or something coarser if the transaction has many such locks.
+    pub fn lock_within(&mut self, id: TransactionId, table: IndexId, is_one_page: bool, target: Target) {
+        let Some(own) = self.tracked.get(&id).filter(|own| !own.locks.contains(&target)) else { return };
+        let rows =
+            own.locks.iter().filter(|own| matches!(own, Target::Row(key, _) if key.index() == table)).count();
+        let target = match target {
+            _ if own.locks.len() >= FINE_LOCKS_MAX => Target::Relation(table),
+            Target::Row(..) if is_one_page && rows >= TUPLE_LOCKS_PER_PAGE_MAX => Target::OnlyPage(table),
+            target => target,
+        };
+        self.lock(id, target);
+    }
+
+    /// Returns the locked targets that a write of a key meets: the ranges around a new entry, or the version that it
+    /// replaces. Zero stands for the only version that any snapshot still sees.
+    pub fn targets_at(&self, key: &Key, replaced: Option<Timestamp>) -> Vec<Target> {
+        let first = replaced.map_or_else(
+            || Target::Range(key.index().start(), key.index().start()),
+            |_| Target::Row(key.clone(), 0),
+        );
+        let locked = self.locks.range((first, TransactionId::default())..).map(|(target, _)| target);
+        let met = locked.map_while(|target| match (target, replaced) {
+            (Target::Range(from, to), None) if from <= key => Some((key < to).then_some(target)),
+            (Target::Row(own, version), Some(replaced)) if own == key => {
+                Some((replaced == 0 || *version == replaced).then_some(target))
+            }
+            _ => None,
+        });
+        met.flatten().cloned().collect()
     }
 
     /// Records a read-write conflict: `reader` met a version by `writer` that its snapshot hides.
@@ -131,11 +174,15 @@ impl Ssi {
         own.has_written = true;
         let snapshot = own.snapshot;
         // The transaction's write lock protects the row from now on.
-        if matches!(target, Target::Tuple { .. }) && self.locks.remove(&(target, id)) {
+        if matches!(target, Target::Tuple { .. } | Target::Row(..))
+            && self.locks.remove(&(target.clone(), id))
+        {
             own.locks.retain(|other| *other != target);
         }
-        let holders =
-            self.locks.range((target, TransactionId::default())..).take_while(|(other, _)| *other == target);
+        let holders = self
+            .locks
+            .range((target.clone(), TransactionId::default())..)
+            .take_while(|(other, _)| *other == target);
         for reader in holders.map(|(_, holder)| *holder).filter(|holder| *holder != id).collect::<Vec<_>>() {
             let Tracked { is_doomed, committed, .. } = self.tracked[&reader];
             if !is_doomed && committed.is_none_or(|committed| committed > snapshot) {

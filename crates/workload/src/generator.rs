@@ -35,6 +35,9 @@ pub struct Traffic {
     pub sizes: Vec<Option<u32>>,
     /// The keys of rows that workers derive from other rows. Clients never request them.
     pub derived: Range<KeyId>,
+    /// Whether all requests are statements that somebody types. Databases then have transactions, and rings have room
+    /// for CQL tables.
+    pub has_console: bool,
 }
 
 impl Traffic {
@@ -176,13 +179,13 @@ impl Generator {
         }
     }
 
-    /// Returns this client's mean inter-arrival time at load factor 1; zero for recorded traffic.
+    /// Returns this client's mean inter-arrival time at load factor 1; zero for recorded traffic, and for a console.
     pub fn mean_gap(&self) -> SimDuration {
         match &self.traffic.source {
-            Source::Generated(generated) => SimDuration(
+            Source::Generated(generated) if !self.traffic.has_console => SimDuration(
                 (NANOS_PER_S * f64::from(self.traffic.clients) / generated.rate_per_s + 0.5) as u64,
             ),
-            Source::Recorded(_) => SimDuration::ZERO,
+            _ => SimDuration::ZERO,
         }
     }
 

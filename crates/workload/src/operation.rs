@@ -112,6 +112,10 @@ pub enum OperationKind {
     /// Queries a two-phase commit decision. Succeeds if the transaction was committed, and otherwise ensures
     /// that it never will be.
     Status,
+    /// A SQL or CQL [statement](crate::statement) that only reads.
+    Query,
+    /// A statement that writes or locks rows.
+    Execute,
 }
 
 impl OperationKind {

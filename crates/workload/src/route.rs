@@ -14,6 +14,7 @@ use super::operation::{KeyId, Request, Response, Selected, ServedBy};
 use super::region_health::RegionHealth;
 use super::steps::Steps;
 use super::sums::SumReads;
+use crate::statement::Statement;
 use faultline_engine::{Context, NodeId, Process, Purpose, SimDuration, SimTime, Stream};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -206,6 +207,16 @@ impl Route {
         ctx.send(node, request);
         self.down.send_heartbeats(ctx);
         self.send_health_checks(ctx);
+    }
+
+    pub(crate) fn send_statement<P: Process<Message: From<Statement> + From<Heartbeat>>>(
+        &mut self,
+        endpoint: u16,
+        statement: Statement,
+        ctx: &mut Context<P>,
+    ) {
+        ctx.send(self.node(endpoint), statement);
+        self.down.send_heartbeats(ctx);
     }
 
     pub(crate) fn send_health_checks<P: Process<Message: From<Request>>>(&mut self, ctx: &mut Context<P>) {

@@ -1,15 +1,31 @@
-//! The messages that carry a SQL statement to a store, and a store's answer back.
+//! The messages that carry a SQL or CQL statement to a store, and the store's answer back.
 
 use crate::operation::{Request, Response};
 use faultline_rows::answer::Answer;
-use faultline_rows::program::Call;
 use std::rc::Rc;
 
-/// A SQL statement on its way to a database. The request has its id and its transaction.
+/// What a store runs.
 #[derive(Clone, Debug)]
+pub enum Call {
+    Sql(Rc<faultline_rows::program::Call>),
+    Cql(Rc<faultline_cells::statement::Call>),
+}
+
+impl PartialEq for Call {
+    fn eq(&self, other: &Call) -> bool {
+        match (self, other) {
+            (Call::Sql(one), Call::Sql(other)) => Rc::ptr_eq(one, other),
+            (Call::Cql(one), Call::Cql(other)) => Rc::ptr_eq(one, other),
+            _ => false,
+        }
+    }
+}
+
+/// A statement on its way to a store. The request has its id, its size and its transaction.
+#[derive(Clone, Debug, PartialEq)]
 pub struct Statement {
     pub request: Request,
-    pub call: Rc<Call>,
+    pub call: Call,
 }
 
 /// The reply to a statement that a store has run. The answer can be an error, such as a duplicate key. A statement
@@ -18,4 +34,11 @@ pub struct Statement {
 pub struct Answered {
     pub response: Response,
     pub answer: Rc<Answer>,
+}
+
+impl Answered {
+    /// Creates a reply whose size is that of the answer.
+    pub fn new(response: Response, answer: Rc<Answer>) -> Answered {
+        Answered { response: Response { bytes: answer.bytes().min(u32::MAX / 2), ..response }, answer }
+    }
 }

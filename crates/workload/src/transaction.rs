@@ -59,7 +59,9 @@ impl Request {
     /// Returns whether the request must go to a primary: a write, a locking read or part of a transaction.
     #[inline]
     pub fn needs_primary(&self) -> bool {
-        self.is_write() || self.transaction.is_some() || self.kind == OperationKind::ReadForUpdate
+        self.is_write()
+            || self.transaction.is_some()
+            || matches!(self.kind, OperationKind::ReadForUpdate | OperationKind::Execute)
     }
 
     /// Returns whether this request, on ending with `outcome`, ends its transaction or detaches it from its

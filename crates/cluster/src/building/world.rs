@@ -114,6 +114,7 @@ pub fn traffic(scenario: &Scenario, recording: Option<Rc<Recording>>) -> Rc<Traf
         counts: workload.counts,
         sizes,
         derived,
+        has_console: false,
     })
 }
 
@@ -332,6 +333,7 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
                 Some(service) => service.tables.keys().clone(),
                 None => plan.traffic.keys.in_partitions(ring.rows_per_partition.unwrap_or(1)),
             };
+            let keys = if plan.traffic.has_console { keys.with_token_ranges() } else { keys };
             Some(Setup::Ring(Rc::new(ring_settings(plan, part, ring, keys))))
         }
         _ => None,

@@ -25,6 +25,7 @@ use faultline_test_worlds::seeds::seeds_asked_for;
 use faultline_test_worlds::small_world::{machine, network};
 use faultline_workload::operation::{Request, Response, Selected};
 use faultline_workload::route::Topology;
+use faultline_workload::statement::Answered;
 use faultline_workload::steps::Stepped;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -78,6 +79,7 @@ const CLASS_PROMOTE: u8 = 100;
 conversions! { Packet:
     SqlMessage => Packet,
     Rc<Topology> => |_| unreachable!("every caller has a proxy"),
+    Answered => |_| unreachable!("nobody sends a statement"),
     Request | Response | Selected | Stepped => |_| unreachable!("nobody asks anything"),
 }
 

@@ -13,6 +13,13 @@ pub(super) fn on_refused(role: &mut Role, from: NodeId, refused: &Message, ctx: 
         (role, Message::Request(request) | Message::Put(Put { request, .. })) => {
             on_request_refused(role, from, request, ctx);
         }
+        (role, Message::Statement(statement)) => on_request_refused(role, from, &statement.request, ctx),
+        (Role::QueryProxy(proxy), Message::Sql(SqlMessage::Statement(routed))) => {
+            proxy.on_refused(routed.ticket, ctx)
+        }
+        (Role::ShardProxy(proxy), Message::Sql(SqlMessage::Statement(routed))) => {
+            proxy.on_refused(routed.ticket, ctx)
+        }
         (role, Message::Steps(steps)) => on_request_refused(role, from, &steps.0[0], ctx),
         (
             Role::QueryProxy(proxy),

@@ -15,13 +15,14 @@ use faultline_sql::message::SqlMessage;
 use faultline_sql::mysql::{CopiedRows, Execute, MySql, Replayed};
 use faultline_workload::heartbeat::Heartbeat;
 use faultline_workload::operation::{Cause, Put, Request, Response};
+use faultline_workload::statement::{Answered, Call, Statement};
 
 pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut Context<Role>) {
     if role.as_ring().is_some_and(RingNode::is_replaying) {
         if let Message::Request(request) | Message::Put(Put { request, .. }) = message {
             ctx.send(from, Response::failed(request.id, Cause::Restoring));
-        } else if let Message::Ring(RingMessage::Statement { id, .. }) = message {
-            ctx.send(from, Response::failed(id, Cause::Restoring));
+        } else if let Message::Statement(statement) = message {
+            ctx.send(from, Response::failed(statement.request.id, Cause::Restoring));
         }
         return;
     }
@@ -44,9 +45,10 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
                 node.on_update(from, put.request, Some(put.context), ctx);
             }
         }
+        Message::Statement(statement) => on_statement(role, from, *statement, ctx),
         Message::Answered(answered) => {
             if let Role::Client(client) = role {
-                client.on_response(answered.response, ctx);
+                client.on_answered(answered, ctx);
             }
         }
         Message::Got(got) => {
@@ -134,6 +136,23 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
     }
 }
 
+fn on_statement(
+    role: &mut Role,
+    from: NodeId,
+    Statement { request, call }: Statement,
+    ctx: &mut Context<Role>,
+) {
+    match (role, call) {
+        (Role::MySql(server), Call::Sql(call)) => server.on_call(from, request, Some(call), ctx),
+        (Role::ShardProxy(proxy), Call::Sql(call)) => proxy.on_call(from, request, Some(call), ctx),
+        (Role::QueryProxy(proxy), Call::Sql(call)) => proxy.on_call(from, request, call, ctx),
+        (Role::Ring(node), Call::Cql(call)) => {
+            node.on_message(from, RingMessage::Statement { id: request.id, call }, ctx)
+        }
+        _ => {}
+    }
+}
+
 fn on_front_message(role: &mut Role, from: NodeId, message: FrontMessage, ctx: &mut Context<Role>) {
     match (role, message) {
         (Role::LoadBalancer(balancer), message) => balancer.on_message(from, message, ctx),
@@ -205,6 +224,13 @@ fn on_sql_message(role: &mut Role, from: NodeId, message: SqlMessage, ctx: &mut 
         (Role::QueryProxy(proxy), SqlMessage::Rows { ticket, response, rows }) => {
             proxy.on_rows(ticket, response, &rows, ctx);
         }
+        (Role::QueryProxy(proxy), SqlMessage::Answer { ticket, response, answer }) => {
+            proxy.on_answer(ticket, Answered { response, answer }, ctx)
+        }
+        (Role::ShardProxy(proxy), SqlMessage::Answer { ticket, response, answer }) => {
+            proxy.on_answer(ticket, Answered { response, answer }, ctx)
+        }
+        (Role::ShardProxy(proxy), SqlMessage::Statement(routed)) => proxy.on_statement(from, *routed, ctx),
         (Role::QueryProxy(proxy), SqlMessage::Inquire { transaction, .. }) => {
             proxy.on_inquire(from, transaction, ctx)
         }
@@ -289,14 +315,15 @@ fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: 
         SqlMessage::Freeze { id, attempt, range } => server.on_freeze(from, id, attempt, range, ctx),
         SqlMessage::Thaw { id, attempt } => server.on_thaw(id, attempt),
         SqlMessage::Forget { id } => server.on_forget(id, ctx),
-        SqlMessage::CopyPull { id, range, from: place } => server.on_copy_pull(from, id, range, place, ctx),
-        SqlMessage::CopyRows { id, from: place, rows, next, sequence } => {
-            server.on_copy_rows(from, id, CopiedRows { from: place, rows: &rows, next, sequence }, ctx);
+        SqlMessage::CopyPull { id, range, from: place, from_entry } => server.on_copy_pull(from, id, range, (place, from_entry), ctx),
+        SqlMessage::CopyRows { id, from: place, rows, next, changes, next_entry, sequence } => {
+            server.on_copy_rows(from, id, CopiedRows { from: place, rows: &rows, next, changes: &changes, next_entry, sequence }, ctx);
         }
         SqlMessage::ReplayPull { id, range, after } => server.on_replay_pull(from, id, range, after, ctx),
         SqlMessage::Replay { id, after, entries, upto, end } => {
             server.on_replay(from, id, Replayed { after, entries: entries.as_deref(), upto, end }, ctx);
         }
+        SqlMessage::Statement(routed) => server.on_statement(from, *routed, ctx),
         SqlMessage::Raft(message) => server.on_raft(from, message, ctx),
         SqlMessage::MapRequest { .. } => server.name_leader(from, ctx),
         // For proxies and drivers.
@@ -304,6 +331,7 @@ fn on_mysql_message(server: &mut MySql, from: NodeId, message: SqlMessage, ctx: 
         | SqlMessage::QueryReply { .. }
         | SqlMessage::ExecuteReply { .. }
         | SqlMessage::Rows { .. }
+        | SqlMessage::Answer { .. }
         | SqlMessage::Greeting { .. }
         | SqlMessage::Map(_)
         | SqlMessage::Leader { .. }

@@ -144,6 +144,7 @@ impl Role {
             | Message::Response(_)
             | Message::Got(_)
             | Message::Answered(_)
+            | Message::Statement(_)
             | Message::Stepped(_)
             | Message::Selected(_)
             | Message::Topology(_)

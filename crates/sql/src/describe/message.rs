@@ -54,6 +54,8 @@ impl DescribeMessage for SqlMessage {
             SqlMessage::QueryReply { response, .. }
             | SqlMessage::ExecuteReply { response, .. }
             | SqlMessage::Rows { response, .. } => tracer.response(response.id),
+            SqlMessage::Statement(routed) => tracer.request(&routed.request),
+            SqlMessage::Answer { response, .. } => tracer.response(response.id),
             SqlMessage::Replicate { entry, .. } => written(std::slice::from_ref(entry)),
             SqlMessage::Batch { entries, .. } => written(entries),
             SqlMessage::Raft(message) => written(message.entries()),

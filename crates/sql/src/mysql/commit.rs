@@ -384,7 +384,8 @@ impl MySql {
                 (Some(session), ..) => self.transaction_logged(session, &entry, ctx),
                 (None, Some(query), _) => self.unlock(query.request.key, ctx),
                 (None, None, Some(open)) => {
-                    entry.rows().for_each(|(key, cell)| open.manager.install(key, cell))
+                    entry.rows().for_each(|(key, cell)| open.manager.install(key, cell));
+                    open.manager.install_changes(entry.changes());
                 }
                 (None, None, None) => {}
             }

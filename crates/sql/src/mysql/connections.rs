@@ -17,7 +17,9 @@ use crate::message::{Remaining, SqlMessage};
 use crate::settings::Connections as Settings;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream, Ticket};
+use faultline_rows::program::Call;
 use faultline_workload::operation::{Cause, Request, Response};
+use std::rc::Rc;
 
 /// The connection counts of one client that connects without a proxy.
 #[derive(Clone, Default)]
@@ -186,19 +188,31 @@ impl MySql {
     /// Returns the CPU time of a login plus the query that waits for it.
     pub(super) fn login_time(&self, ticket: Ticket, stream: &mut Stream) -> SimDuration {
         match self.logins.get(ticket) {
-            Some((_, request)) => self.settings.connections.login + self.query_time(request, stream),
+            Some((_, request, _)) => self.settings.connections.login + self.query_time(request, stream),
             None => super::CONTROL_SERVICE,
         }
     }
 
     /// Handles a query from a direct caller, opening a connection if necessary.
     pub fn on_request<P: SqlHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        self.on_call(from, request, None, ctx);
+    }
+
+    /// Handles a query from a caller without a proxy, which is a SQL statement if it has a `call`.
+    #[inline]
+    pub fn on_call<P: SqlHost>(
+        &mut self,
+        from: NodeId,
+        request: Request,
+        call: Option<Rc<Call>>,
+        ctx: &mut Context<P>,
+    ) {
         let now = ctx.monotonic();
         match self.connections.take(from, now, &self.settings.connections) {
-            Availability::Idle => self.on_direct(from, request, ctx),
+            Availability::Idle => self.on_direct(from, request, call, ctx),
             Availability::MustOpen => {
                 self.make_room_for_connections();
-                match self.logins.insert(now, (from, request)) {
+                match self.logins.insert(now, (from, request, call)) {
                     Ok(ticket) => {
                         ctx.send(from, SqlMessage::Greeting { ticket });
                         if let Some(at) = self.logins.arm() {
@@ -230,15 +244,15 @@ impl MySql {
 
     /// Runs the waiting query once its caller has logged in on a new connection.
     pub fn on_login<P: SqlHost>(&mut self, ticket: Ticket, ctx: &mut Context<P>) {
-        if let Some((from, request)) = self.logins.remove(ticket) {
-            self.on_direct(from, request, ctx);
+        if let Some((from, request, call)) = self.logins.remove(ticket) {
+            self.on_direct(from, request, call, ctx);
         }
     }
 
     /// Releases the connections whose logins have timed out.
     pub(super) fn logins_time_out<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
         self.logins.timer_fired();
-        while let Some((from, _)) = self.logins.pop_expired(ctx.monotonic()) {
+        while let Some((from, ..)) = self.logins.pop_expired(ctx.monotonic()) {
             self.connections.give_back(from, ctx.monotonic());
             self.connections.answered(from, ctx.monotonic());
         }
@@ -247,7 +261,13 @@ impl MySql {
         }
     }
 
-    fn on_direct<P: SqlHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+    fn on_direct<P: SqlHost>(
+        &mut self,
+        from: NodeId,
+        request: Request,
+        call: Option<Rc<Call>>,
+        ctx: &mut Context<P>,
+    ) {
         let execute = Execute {
             ticket: Ticket::outside(0),
             request,
@@ -255,7 +275,7 @@ impl MySql {
             remaining: Remaining::UNLIMITED,
             wait: SimDuration::ZERO,
         };
-        self.on_execute(from, execute, ctx);
+        self.admit(from, execute, call, ctx);
     }
 
     /// Replies to a direct caller and frees its connection.

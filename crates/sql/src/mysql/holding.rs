@@ -108,7 +108,7 @@ impl Holder for MySql {
                 visit_rows(MySql::pending(self), custody, visit);
                 let waiting =
                     self.suspended.iter().map(|suspended| &suspended.query).chain(self.lock_waiters.iter());
-                let logins = self.logins.iter().map(|(_, request)| request);
+                let logins = self.logins.iter().map(|(_, request, _)| request);
                 visit_writes(waiting.map(|query| &query.request).chain(logins), Custody::InTransit, visit);
             }
             Medium::Disk(disk) => {

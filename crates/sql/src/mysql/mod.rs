@@ -42,9 +42,12 @@
 //! A query on declared tables takes core time for each row that it examines. A write takes a quarter more for each index
 //! that it changes.
 //!
+//! A SQL statement that somebody types runs on the server's own rows: with the engine's locks on a primary, and without
+//! any on a replica. The binlog has the rows and index entries that it has written, and the schema.
+//!
 //! Simplified: without declared tables, all kinds of data are in one table, which has only its primary key. A query on
-//! declared tables reads one page at most, takes no locks, and is not part of a transaction. Any error rolls a transaction back,
-//! also a duplicate key. A replica's relay log is also its binlog, and recovery applies it after a crash.
+//! declared tables reads one page at most, takes no locks, and is not part of a transaction. Outside typed SQL, any error rolls a
+//! transaction back, also a duplicate key. A replica's relay log is also its binlog, and recovery applies it after a crash.
 //! Applying a transaction reads no pages. Writing changed pages costs nothing. An index orders rows by how often they were
 //! written. Replicas confirm a write when it is on their disk, not when it is in their memory. A server with errant
 //! transactions takes its full copy by itself, unless it is set to wait for a person; real MySQL never does that by itself.
@@ -64,6 +67,7 @@ mod holding;
 mod lease;
 mod locks;
 mod point_in_time;
+mod programs;
 mod query;
 mod range_move;
 mod replica;
@@ -88,6 +92,7 @@ use consensus::Group;
 use errant::Divergence;
 use faultline_engine::disk::File;
 use faultline_engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
+use faultline_rows::program::Call;
 use faultline_workload::operation::{Cell, KeyId, Number, OperationKind, Request, Versioned};
 use faultline_workload::statements::local_indexes_written;
 use locks::Locks;
@@ -163,10 +168,11 @@ pub struct MySql {
     executed: Position,
     epochs: Vec<EpochStart>,
     suspended: PendingTable<Suspended>,
+    evaluating: PendingTable<programs::Evaluating>,
     /// The connections of callers that use no proxy.
     connections: Connections,
     /// Callers that are logging in on a new connection, each with its waiting query.
-    logins: PendingTable<(NodeId, Request)>,
+    logins: PendingTable<(NodeId, Request, Option<Rc<Call>>)>,
     /// The server's Raft state, or `None` if its shard does not use Raft.
     group: Option<Box<Group>>,
     // As primary.
@@ -233,6 +239,7 @@ impl MySql {
             executed: Position::default(),
             epochs: Vec::new(),
             suspended: PendingTable::new(SimDuration::from_ms(60_000), SUSPENDED_MAX),
+            evaluating: PendingTable::new(QUERY_TIME_MAX, SUSPENDED_MAX),
             connections: Connections::default(),
             logins: PendingTable::new(LOGIN_TIMEOUT, SUSPENDED_MAX),
             group: None,
@@ -283,6 +290,7 @@ impl MySql {
         match message {
             SqlMessage::Execute { remaining, .. } if remaining.is_over(waited) => DROP_SERVICE,
             SqlMessage::Execute { request, .. } => self.query_time(request, stream),
+            SqlMessage::Statement(routed) => self.query_time(&routed.request, stream),
             SqlMessage::Login { ticket } => self.login_time(*ticket, stream),
             SqlMessage::SnapshotPull { .. } | SqlMessage::SnapshotPage { .. } => SNAPSHOT_PAGE_SERVICE,
             SqlMessage::Ping { .. }
@@ -304,6 +312,7 @@ impl MySql {
                 let entries = SimDuration(row.0 / ENTRIES_PER_ROW_WRITE * local_indexes_written(request));
                 row + entries + self.settings.encryption.per_io
             }
+            OperationKind::Execute => services.write.sample(stream) + self.settings.encryption.per_io,
             kind if kind.has_rows() => {
                 let rows = SimDuration(
                     services
@@ -628,6 +637,7 @@ impl MySql {
             SqlToken::BinlogSynced { sequence } => self.binlog_synced(sequence, ctx),
             SqlToken::Applied { sequence } => self.applied(sequence, ctx),
             SqlToken::PageRead { operation } => self.page_read(operation, ctx),
+            SqlToken::Evaluated { operation } => self.evaluated(operation, ctx),
             SqlToken::Recovered => self.recover_next(ctx),
             SqlToken::Imported { id } => self.imported(id, ctx),
             SqlToken::Compared { id } => self.compared(id, ctx),

@@ -1,24 +1,27 @@
 //! Query execution: admission checks, page reads, and result rows.
 
 use super::consensus::Answer;
+use super::programs::Program;
 use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
 use crate::query_proxy::gather::{answer_with_rows, range_read};
 use crate::shard_map::{KeyRange, Sharding};
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
+use faultline_rows::program::Call;
 use faultline_tables::data::Shard;
 use faultline_tables::execution::Targets;
 use faultline_tables::plan::Reach;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy, Versioned};
 use faultline_workload::statements::{Reply, query_of, rows_examined};
 use faultline_workload::tally::Tally;
+use std::rc::Rc;
 
 /// Size in bytes of one aggregated result row: a name and a number.
 const SUM_BYTES: u32 = 16;
 
 /// A query being served, with its reply address.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct PendingQuery {
     /// The node to reply to: a proxy or a direct caller.
     pub proxy: NodeId,
@@ -26,11 +29,12 @@ pub(super) struct PendingQuery {
     pub request: Request,
     /// The primary epoch by which the query was routed, or zero if any server may answer.
     pub epoch: u32,
+    pub program: Option<Rc<Program>>,
 }
 
 impl PendingQuery {
     /// Returns whether the query came without a proxy. Such a caller matches replies by operation ID alone.
-    fn is_direct(&self) -> bool {
+    pub fn is_direct(&self) -> bool {
         self.ticket.is_outside()
     }
 }
@@ -61,8 +65,20 @@ pub struct Execute {
 
 impl MySql {
     pub fn on_execute<P: SqlHost>(&mut self, proxy: NodeId, execute: Execute, ctx: &mut Context<P>) {
+        self.admit(proxy, execute, None, ctx);
+    }
+
+    /// Serves a query, which is a SQL statement if it has a `call`.
+    #[inline]
+    pub(super) fn admit<P: SqlHost>(
+        &mut self,
+        proxy: NodeId,
+        execute: Execute,
+        call: Option<Rc<Call>>,
+        ctx: &mut Context<P>,
+    ) {
         let Execute { ticket, request, epoch, remaining, wait } = execute;
-        let query = PendingQuery { proxy, ticket, request, epoch };
+        let query = PendingQuery { proxy, ticket, request, epoch, program: call.map(Program::of) };
         if let Some(id) = request.transaction_id().filter(|_| request.is_abort()) {
             self.abort(id, ctx);
         }
@@ -98,6 +114,9 @@ impl MySql {
         }
         if self.is_diverged() {
             return Some(Cause::ReplicaBehind);
+        }
+        if query.program.is_some() {
+            return self.misrouting_of_program(query);
         }
         let is_point =
             request.is_write() || matches!(request.kind, OperationKind::Read | OperationKind::ReadForUpdate);
@@ -137,8 +156,10 @@ impl MySql {
         ctx: &mut Context<P>,
     ) {
         if self.needs_confirmation(query, &response) {
-            return self
-                .send_when_confirmed(Answer::Query { query: Box::new(*query), response, rows: None }, ctx);
+            return self.send_when_confirmed(
+                Answer::Query { query: Box::new(query.clone()), response, rows: None },
+                ctx,
+            );
         }
         self.send_reply(query, response, ctx);
     }
@@ -149,6 +170,9 @@ impl MySql {
         response: Response,
         ctx: &mut Context<P>,
     ) {
+        if let Some(answer) = query.program.as_ref().and_then(|program| program.answer_with(&response)) {
+            return self.send_program_answer(query, response, answer, ctx);
+        }
         if query.is_direct() {
             self.answer_directly(query.proxy, response, ctx);
             return self.keep_connection(query.proxy, ctx);
@@ -166,7 +190,7 @@ impl MySql {
     ) {
         if self.needs_confirmation(query, &response) {
             return self.send_when_confirmed(
-                Answer::Query { query: Box::new(*query), response, rows: Some(rows) },
+                Answer::Query { query: Box::new(query.clone()), response, rows: Some(rows) },
                 ctx,
             );
         }
@@ -195,6 +219,7 @@ impl MySql {
             // The index by count is small and always in memory.
             Some(pool)
                 if request.kind.is_of_rows()
+                    && query.program.is_none()
                     && !matches!(request.kind, OperationKind::Top | OperationKind::SelectTop) =>
             {
                 // A join reads one row after the other.
@@ -207,7 +232,7 @@ impl MySql {
             self.run(query, ctx);
             return;
         }
-        let suspended = Suspended { query, pages: missing, encrypted: missing };
+        let suspended = Suspended { query: query.clone(), pages: missing, encrypted: missing };
         match self.suspended.insert(ctx.monotonic(), suspended) {
             Ok(operation) => {
                 for _ in 0..missing {
@@ -243,6 +268,9 @@ impl MySql {
         if !request.needs_primary() && self.reads_wait() {
             self.wait_for_table(query, ctx);
             return;
+        }
+        if query.program.is_some() {
+            return self.run_program(query, ctx);
         }
         self.keys_asked.add(request.key, 1);
         if self.is_transactional(&query) {

@@ -1,13 +1,16 @@
 //! Resharding at the primaries: the source and target sides of a key range move.
 
 use super::MySql;
-use crate::binlog::{Change, Entry};
+use crate::binlog::{Change, Entry, Logged};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{ImportProgress, SqlMessage};
 use crate::shard_map::KeyRange;
 use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
+use faultline_rows::key::Key;
+use faultline_rows::store::{self, Stored};
 use faultline_workload::operation::{Cell, KeyId};
+use std::ops::Bound;
 
 /// Maximum number of source transactions scanned for one replay reply.
 const REPLAY_ENTRIES: u64 = 4_096;
@@ -16,6 +19,8 @@ const ASK_AGAIN_AFTER: SimDuration = SimDuration::from_ms(500);
 /// Interval between batches that remove rows which the shard no longer owns.
 const CLEANUP_EVERY: SimDuration = SimDuration::from_ms(50);
 const CLEANUP_ROWS: usize = 100;
+/// The same for the rows and index entries of tables, which are removed in one transaction.
+const CLEANUP_ENTRIES: usize = 2_000;
 
 /// The source primary's state while writes to a moving range are paused.
 #[derive(Clone)]
@@ -47,6 +52,8 @@ pub(super) struct Import {
     range: KeyRange,
     /// The index in key order at which copying resumes, or `None` once all rows are copied.
     copy_from: Option<u32>,
+    /// The entry of the tables at which copying resumes. They follow the keys of the key space.
+    copy_from_entry: Option<Key>,
     rows: u32,
     /// The source's sequence number up to which all changes have been received.
     after: Option<u64>,
@@ -55,6 +62,7 @@ pub(super) struct Import {
     comparison: Comparison,
     /// Changes that have been received but not yet written.
     arrived: Vec<(KeyId, Change, Cell)>,
+    arrived_changes: Vec<store::Change>,
     asked: Option<SimTime>,
     /// The sequence number of the last local transaction started for this range copy.
     written: u64,
@@ -65,6 +73,8 @@ pub struct CopiedRows<'a> {
     pub from: u32,
     pub rows: &'a [(KeyId, Cell)],
     pub next: Option<u32>,
+    pub changes: &'a [store::Change],
+    pub next_entry: Option<Key>,
     pub sequence: u64,
 }
 
@@ -91,6 +101,10 @@ impl Import {
         self.range
     }
 
+    fn has_written_all(&self) -> bool {
+        self.arrived.is_empty() && self.arrived_changes.is_empty()
+    }
+
     /// Returns whether the copy is complete, and is being compared with the source or has been.
     pub fn is_cutting_over(&self) -> bool {
         !matches!(self.comparison, Comparison::NotBegun)
@@ -115,11 +129,18 @@ impl MySql {
         }
     }
 
+    /// Returns the rows and index entries of tables that are placed in `range`.
+    fn entries_in(&self, range: KeyRange) -> impl Iterator<Item = (&Key, &Stored)> {
+        self.store().iter().filter(move |(_, stored)| stored.point.is_some_and(|point| range.contains(point)))
+    }
+
     /// Returns a checksum of the executed rows in `range`.
     fn digest(&self, range: KeyRange) -> u64 {
         let keys = &self.settings.keys;
         let in_range = |key: &&KeyId| range.contains(self.settings.point(**key));
-        keys.order().iter().filter(in_range).fold(0, |digest, key| {
+        let of_tables =
+            self.entries_in(range).fold(0, |digest, (key, stored)| mix(digest ^ stored.digest(key)));
+        keys.order().iter().filter(in_range).fold(of_tables, |digest, key| {
             let Cell { content, count, .. } = self.row(*key);
             match content.version {
                 0 => digest,
@@ -189,7 +210,8 @@ impl MySql {
     fn begin_comparison<P: SqlHost>(&mut self, id: u64, range: KeyRange, ctx: &mut Context<P>) {
         let keys = self.settings.keys.order().iter();
         let in_range = keys.filter(|key| range.contains(self.settings.point(**key)));
-        let rows = in_range.filter(|key| self.row(**key).content.version > 0).count();
+        let rows = in_range.filter(|key| self.row(**key).content.version > 0).count()
+            + self.entries_in(range).count();
         let each = self.settings.services.row.sample(ctx.random());
         ctx.submit_work(SimDuration(each.0 * rows as u64), SqlToken::Compared { id });
     }
@@ -219,7 +241,7 @@ impl MySql {
         target: NodeId,
         id: u64,
         range: KeyRange,
-        from: u32,
+        (from, from_entry): (u32, Option<Key>),
         ctx: &mut Context<P>,
     ) {
         if !self.is_primary() || self.is_recovering() {
@@ -239,8 +261,22 @@ impl MySql {
             }
             rows.push((*key, cell));
         }
-        let sequence = self.executed.sequence;
-        ctx.send(target, SqlMessage::CopyRows { id, from, rows: rows.into(), next, sequence });
+        let entries = self
+            .store()
+            .range(from_entry.as_ref().map_or(Bound::Unbounded, Bound::Included), Bound::Unbounded);
+        let mut entries = entries
+            .filter(|(_, stored)| stored.is_within(&range.points()))
+            .take(if next.is_none() { usize::MAX } else { 0 });
+        let room = self.settings.resharding.chunk_rows as usize - rows.len();
+        let changes =
+            entries.by_ref().take(room).map(|(key, stored)| store::Change::write(key, stored)).collect();
+        let next_entry = entries.next().map(|(key, _)| key.clone());
+        let (next, sequence) =
+            (next.or(next_entry.as_ref().map(|_| keys.len() as u32)), self.executed.sequence);
+        ctx.send(
+            target,
+            SqlMessage::CopyRows { id, from, rows: rows.into(), next, changes, next_entry, sequence },
+        );
     }
 
     pub fn on_replay_pull<P: SqlHost>(
@@ -269,6 +305,18 @@ impl MySql {
                         Entry::new(entry.position(), key, change, cell, entry.committed_at)
                     }),
                 );
+                let moving = entry
+                    .changes()
+                    .iter()
+                    .filter(|change| change.point.is_none_or(|point| range.contains(point)));
+                let changes = Vec::from_iter(moving.cloned());
+                if !changes.is_empty() {
+                    rows.push(Entry::of_transaction(
+                        entry.position(),
+                        Logged::internal(changes),
+                        entry.committed_at,
+                    ));
+                }
             }
             rows.into()
         });
@@ -302,12 +350,14 @@ impl MySql {
                 source,
                 range,
                 copy_from: Some(0),
+                copy_from_entry: None,
                 rows: 0,
                 after: None,
                 behind: u64::MAX,
                 upto: None,
                 comparison: Comparison::NotBegun,
                 arrived: Vec::new(),
+                arrived_changes: Vec::new(),
                 asked: None,
                 written: self.pipeline.assigned(),
             });
@@ -323,7 +373,7 @@ impl MySql {
         }
         let (after, written) = (import.after, import.written);
         let has_arrived =
-            upto.is_some_and(|upto| after.is_some_and(|after| after >= upto)) && import.arrived.is_empty();
+            upto.is_some_and(|upto| after.is_some_and(|after| after >= upto)) && import.has_written_all();
         let is_there = has_arrived && import.copy_from.is_none() && self.executed.sequence >= written;
         let progress = match (import.copy_from, import.comparison) {
             (Some(_), _) => ImportProgress::Copying { rows: import.rows },
@@ -355,14 +405,16 @@ impl MySql {
         import.asked = Some(ctx.monotonic());
         let (id, range) = (import.id, import.range);
         let message = match (import.copy_from, import.after) {
-            (Some(from), _) => SqlMessage::CopyPull { id, range, from },
+            (Some(from), _) => {
+                SqlMessage::CopyPull { id, range, from, from_entry: import.copy_from_entry.clone() }
+            }
             (None, after) => SqlMessage::ReplayPull { id, range, after: after.unwrap_or(0) },
         };
         ctx.send(import.source, message);
     }
 
     pub(super) fn import_timer<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        if self.import.as_ref().is_some_and(|import| import.asked.is_none() && import.arrived.is_empty()) {
+        if self.import.as_ref().is_some_and(|import| import.asked.is_none() && import.has_written_all()) {
             self.pull_range(ctx);
         }
     }
@@ -374,13 +426,14 @@ impl MySql {
         copied: CopiedRows,
         ctx: &mut Context<P>,
     ) {
-        let CopiedRows { from: place, rows, next, sequence } = copied;
+        let CopiedRows { from: place, rows, next, changes, next_entry, sequence } = copied;
         let Some(import) = self.awaiting(from, id).filter(|import| import.copy_from == Some(place)) else {
             return;
         };
         import.asked = None;
-        import.copy_from = next;
-        import.rows += rows.len() as u32;
+        (import.copy_from, import.copy_from_entry) = (next, next_entry);
+        import.rows += (rows.len() + changes.len()) as u32;
+        import.arrived_changes = changes.to_vec();
         // Later writes are replayed on top of the copied rows.
         import.after.get_or_insert(sequence);
         import.arrived = rows.iter().map(|(key, cell)| (*key, Change::Import, *cell)).collect();
@@ -396,7 +449,7 @@ impl MySql {
         import.asked = None;
         let Some(entries) = entries else {
             // The source's binlog no longer reaches back far enough, so the copy restarts.
-            import.copy_from = Some(0);
+            (import.copy_from, import.copy_from_entry) = (Some(0), None);
             import.after = None;
             import.rows = 0;
             self.pull_range(ctx);
@@ -408,7 +461,9 @@ impl MySql {
             Change::Remove => Change::Remove,
             _ => Change::Import,
         };
-        import.arrived = entries.iter().map(|entry| (entry.key, change(entry), entry.cell)).collect();
+        let of_keys = entries.iter().filter(|entry| entry.change.is_of_a_row());
+        import.arrived = of_keys.map(|entry| (entry.key, change(entry), entry.cell)).collect();
+        import.arrived_changes = entries.iter().flat_map(Entry::changes).cloned().collect();
         self.process_arrived(ctx);
     }
 
@@ -424,7 +479,7 @@ impl MySql {
         let Some(import) = &self.import else {
             return;
         };
-        let (id, count) = (import.id, import.arrived.len() as u64);
+        let (id, count) = (import.id, (import.arrived.len() + import.arrived_changes.len()) as u64);
         let each = self.settings.services.apply.sample(ctx.random());
         ctx.submit_work(SimDuration(each.0 * count.max(1)), SqlToken::Imported { id });
     }
@@ -434,12 +489,16 @@ impl MySql {
         let Some(import) = self.import.as_mut().filter(|import| import.id == id && is_primary) else {
             return;
         };
-        let arrived = std::mem::take(&mut import.arrived);
+        let (arrived, mut changes) =
+            (std::mem::take(&mut import.arrived), std::mem::take(&mut import.arrived_changes));
         let hurries = import.upto.is_some() || import.behind > 0;
         let copies = import.copy_from.is_some();
         for (key, change, cell) in arrived {
             self.write_internal(key, change, cell, ctx);
         }
+        // A shard that already serves has its own schema and reference tables.
+        changes.retain(|change| change.point.is_some() || self.range.is_none());
+        self.write_changes(changes, ctx);
         let written = self.pipeline.assigned();
         if let Some(import) = &mut self.import {
             import.written = written;
@@ -493,6 +552,21 @@ impl MySql {
         for key in stray {
             self.write_internal(key, Change::Remove, Cell::default(), ctx);
         }
+        let owned = self.range.map(KeyRange::points);
+        let stray = self
+            .store()
+            .iter()
+            .filter(|(_, stored)| !owned.as_ref().is_some_and(|owned| stored.is_within(owned)));
+        let deletes = Vec::from_iter(
+            stray
+                .take(CLEANUP_ENTRIES)
+                .map(|(key, stored)| store::Change { content: None, ..store::Change::write(key, stored) }),
+        );
+        if deletes.len() == CLEANUP_ENTRIES {
+            self.cleanup.from.get_or_insert(self.settings.keys.len() as KeyId);
+            self.cleanup.after = self.pipeline.assigned() + 1;
+        }
+        self.write_changes(deletes, ctx);
         if self.cleanup.from.is_some() {
             self.cleanup.timer_set = true;
             ctx.set_timer(CLEANUP_EVERY, SqlTimer::Cleanup);

@@ -14,6 +14,7 @@ use faultline_workload::operation::{
 };
 use faultline_workload::transaction::TransactionId;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// Interval at which deleted rows are purged and idle transactions are rolled back.
 pub(crate) const SWEEP_EVERY: SimDuration = SimDuration::from_ms(1_000);
@@ -58,7 +59,7 @@ pub(super) enum State {
     },
 }
 
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 struct Statement {
     query: PendingQuery,
     waits_since: Option<SimTime>,
@@ -93,7 +94,7 @@ impl MySql {
     /// Returns the statements that wait for a lock outside any deadlock, each with the blocking transaction.
     pub fn blocked_statements(&self) -> impl Iterator<Item = (OperationId, TransactionId)> + '_ {
         self.sessions().filter_map(|(id, session)| {
-            let (statement, manager) = (session.statement?, self.manager()?);
+            let (statement, manager) = (session.statement.as_ref()?, self.manager()?);
             let is_settled = statement.check_at.is_none() && !manager.is_deadlocked(id);
             Some((statement.query.request.id, manager.blocker(id).filter(|_| is_settled)?))
         })
@@ -110,7 +111,7 @@ impl MySql {
 
     /// Returns the statements that wait for a lock.
     pub fn waiting_requests(&self) -> impl Iterator<Item = Request> + '_ {
-        self.sessions().filter_map(|(_, session)| Some(session.statement?.query.request))
+        self.sessions().filter_map(|(_, session)| Some(session.statement.as_ref()?.query.request))
     }
 
     pub(super) fn is_transactional(&self, query: &PendingQuery) -> bool {
@@ -127,6 +128,7 @@ impl MySql {
             let chosen = settings.transactions.expect("only a database with transactions gets here");
             let mut manager =
                 Manager::new(chosen.engine, chosen.isolation, settings.keys.clone(), &|key| tables.row(key));
+            manager.load_tables(tables.store().clone());
             if chosen.scans_small_table {
                 manager.analyze();
             }
@@ -153,6 +155,7 @@ impl MySql {
         if opens && request.needs_primary() && self.table_is_locked() {
             return self.wait_for_table(query, ctx);
         }
+        let program = query.program.as_ref().map(|program| Rc::clone(&program.call)).zip(self.range);
         let transactions = self.transactions();
         transactions.autocommits += 1;
         let id = request.transaction_id().unwrap_or(TransactionId(AUTOCOMMIT | transactions.autocommits));
@@ -168,7 +171,10 @@ impl MySql {
             return self.refuse(&query, Cause::TransactionLost, ctx);
         };
         session.statement = Some(Statement { query, waits_since: None, check_at: None });
-        transactions.manager.execute(id, request);
+        match program {
+            Some((call, range)) => transactions.manager.execute_program(id, call, range.points()),
+            None => transactions.manager.execute(id, request),
+        }
         self.answer_statements(ctx);
     }
 
@@ -195,7 +201,10 @@ impl MySql {
         let is_crowded = sessions.len() > queue_max;
         let statement = sessions.get_mut(&id).and_then(|session| session.statement.as_mut());
         let Some(statement) = statement.filter(|_| manager.blocker(id).is_some()) else { return };
-        if is_crowded && manager.waiting_at(statement.query.request.key) > queue_max {
+        if is_crowded
+            && statement.query.program.is_none()
+            && manager.waiting_at(statement.query.request.key) > queue_max
+        {
             return self.roll_back(id, Cause::RowLocked, ctx);
         }
         statement.waits_since.get_or_insert(now);
@@ -263,6 +272,7 @@ impl MySql {
             ..Response::ok(request.id, result, bytes)
         };
         match reply {
+            Reply::Answered(answer) => return self.charge((query, Some(id)), answer, ctx),
             Reply::Written { .. } if is_autocommit => return self.commit_statement(id, query, ctx),
             Reply::Written { before, after } => {
                 self.reply(&query, served(Versioned { number: after.number, ..before }, 0), ctx);

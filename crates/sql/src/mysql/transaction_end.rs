@@ -19,6 +19,7 @@ use crate::message::SqlMessage;
 use crate::shard_map::KeyRange;
 use crate::two_phase::Decider;
 use faultline_engine::{Context, NodeId, SimTime};
+use faultline_rows::store;
 use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Response, ServedBy, Versioned,
 };
@@ -33,10 +34,14 @@ impl MySql {
 
     /// Returns whether a committing or prepared transaction has written to `range`.
     pub(super) fn has_promised_in(&self, range: KeyRange) -> bool {
-        let promised = self.sessions().filter(|(_, session)| session.state != State::Active);
-        let mut keys =
-            promised.flat_map(|(id, _)| self.manager().map_or(&[][..], |manager| manager.written(id)));
-        keys.any(|key| range.contains(self.settings.point(*key)))
+        let Some(manager) = self.manager() else { return false };
+        self.sessions().filter(|(_, session)| session.state != State::Active).any(|(id, _)| {
+            manager.written(id).iter().any(|key| range.contains(self.settings.point(*key)))
+                || manager
+                    .changes(id)
+                    .iter()
+                    .any(|change| change.point.is_none_or(|point| range.contains(point)))
+        })
     }
 
     /// Handles a commit, prepare, decide, abort or status request for a transaction.
@@ -75,16 +80,28 @@ impl MySql {
             (CommitStep::Commit | CommitStep::Decide | CommitStep::Prepare(_), Some(State::Active))
                 if !self.has_statement(id) =>
             {
-                match self.validate(id, &query, ctx) {
-                    Some(rows) if rows.is_empty() && stage != CommitStep::Decide => {
-                        self.confirm(&query, ctx);
-                        self.make_visible(id, 0, ctx);
-                    }
-                    Some(rows) => self.write_transaction(Logged { id, stage, rows }, Some(query), ctx),
-                    None => {}
-                }
+                self.commit_transaction(id, stage, query, ctx)
             }
             _ => self.refuse(&query, Cause::TransactionLost, ctx),
+        }
+    }
+
+    /// Commits or prepares an active transaction. One that has written nothing needs no entry in the binlog.
+    pub(super) fn commit_transaction<P: SqlHost>(
+        &mut self,
+        id: TransactionId,
+        stage: CommitStep,
+        query: PendingQuery,
+        ctx: &mut Context<P>,
+    ) {
+        let changes = self.transactions().manager.changes(id);
+        match self.validate(id, &changes, &query, ctx) {
+            Some(rows) if rows.is_empty() && changes.is_empty() && stage != CommitStep::Decide => {
+                self.confirm(&query, ctx);
+                self.make_visible(id, 0, ctx);
+            }
+            Some(rows) => self.write_transaction(Logged { id, stage, rows, changes }, Some(query), ctx),
+            None => {}
         }
     }
 
@@ -95,7 +112,7 @@ impl MySql {
         query: PendingQuery,
         ctx: &mut Context<P>,
     ) {
-        if let Some(&[(key, mut cell)]) = self.validate(id, &query, ctx).as_deref() {
+        if let Some(&[(key, mut cell)]) = self.validate(id, &[], &query, ctx).as_deref() {
             let position = self.next_position();
             cell.content.version = position.version();
             self.set_state(id, State::Logging);
@@ -113,6 +130,7 @@ impl MySql {
     fn validate<P: SqlHost>(
         &mut self,
         id: TransactionId,
+        changes: &[store::Change],
         query: &PendingQuery,
         ctx: &mut Context<P>,
     ) -> Option<Vec<(KeyId, Cell)>> {
@@ -121,7 +139,10 @@ impl MySql {
             None if written.iter().any(|key| !self.owns(*key) || self.is_frozen(*key)) => {
                 Some(Cause::StaleMap)
             }
-            None if !written.is_empty() && ctx.disk_falls_behind() => Some(Cause::Overloaded),
+            None if changes.iter().any(|change| self.is_leaving(change)) => Some(Cause::StaleMap),
+            None if !(written.is_empty() && changes.is_empty()) && ctx.disk_falls_behind() => {
+                Some(Cause::Overloaded)
+            }
             refusal_cause => refusal_cause,
         };
         let rows = refusal_cause.map_or_else(|| self.transactions().manager.prepare(id), Err);
@@ -211,6 +232,7 @@ impl MySql {
         for part in self.prepared().to_vec() {
             let session = Session::new(ctx.id(), OperationId(part.id.0), ctx.monotonic());
             self.transactions().manager.recover_prepared(part.id, &part.rows);
+            self.transactions().manager.recover_changes(part.id, &part.changes);
             self.transactions().sessions.insert(part.id, session);
             self.await_decision(part.id, ctx);
         }
@@ -282,7 +304,7 @@ impl MySql {
             });
         }
         let part = self.prepared().iter().find(|part| part.id == id && stage.commits());
-        let rows = part.map(|part| part.rows.clone()).unwrap_or_default();
-        self.write_transaction(Logged { id, stage, rows }, query, ctx);
+        let (rows, changes) = part.map(|part| (part.rows.clone(), part.changes.clone())).unwrap_or_default();
+        self.write_transaction(Logged { id, stage, rows, changes }, query, ctx);
     }
 }

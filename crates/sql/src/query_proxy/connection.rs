@@ -1,6 +1,6 @@
 //! How a query proxy handles refused connections, resets and time-outs.
 
-use super::{QueryProxy, Sent};
+use super::{Awaiter, QueryProxy, Sent};
 use crate::event::{SqlHost, SqlTimer};
 use faultline_engine::{Context, NodeId, Ticket};
 use faultline_workload::operation::{Outcome, Response};
@@ -46,9 +46,13 @@ impl QueryProxy {
     fn attempt_failed<P: SqlHost>(&mut self, sent: &Sent, outcome: Outcome, ctx: &mut Context<P>) {
         self.attempt_ended(sent.part);
         self.avoid(sent.proxy, ctx.monotonic());
-        if let Some((transaction, id)) = sent.statement {
-            let response = Response { shard: sent.part.shard, ..Response::ended(id, outcome) };
-            return self.on_shard_answer(transaction, response, &[], ctx);
+        let response = |id| Response { shard: sent.part.shard, ..Response::ended(id, outcome) };
+        match sent.awaiter {
+            Awaiter::Transaction(transaction, id) => {
+                return self.on_shard_answer(transaction, response(id), &[], ctx);
+            }
+            Awaiter::Program(id, place) => return self.on_call_ended((id, place), response(id), None, ctx),
+            Awaiter::Query => {}
         }
         self.update_breaker(sent.part.shard, outcome, ctx);
         self.handle_failure(sent.part, outcome, ctx);

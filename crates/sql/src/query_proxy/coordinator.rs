@@ -12,16 +12,19 @@
 
 use super::decisions::Decisions;
 use super::gather::{Gathered, answer_with_rows};
-use super::{QueryProxy, Sent};
+use super::{Awaiter, QueryProxy, Sent};
 use crate::event::{Part, SqlEvent, SqlHost, SqlTimer};
 use crate::message::Row;
 use crate::mysql::SWEEP_EVERY;
 use crate::settings::AcrossShards;
 use crate::two_phase::Decider;
 use faultline_engine::{Context, NodeId, SimTime, Ticket};
+use faultline_rows::answer::Answer;
 use faultline_workload::operation::{Cause, KeyId, OperationId, OperationKind, Outcome, Request, Response};
+use faultline_workload::statement::Answered;
 use faultline_workload::steps::Stepped;
 use faultline_workload::transaction::{Enlistment, TransactionId};
+use std::rc::Rc;
 
 /// The coordinator's state for one open transaction.
 #[derive(Clone)]
@@ -31,17 +34,19 @@ pub(super) struct Coordinated {
     participants: Vec<Participant>,
     round: Option<Round>,
     used: SimTime,
+    /// If the proxy has opened the transaction for one SQL statement: its answer, which waits for the commit.
+    answer: Option<Rc<Answer>>,
 }
 
 #[derive(Clone, Copy)]
-struct Participant {
+pub(super) struct Participant {
     shard: u16,
     /// The node that receives this shard's statements. `epoch` is the shard's epoch at the first statement.
-    node: NodeId,
+    pub node: NodeId,
     epoch: u32,
     /// The key of the transaction's first statement on this shard.
     key: KeyId,
-    has_written: bool,
+    pub has_written: bool,
 }
 
 /// The client's current request in a transaction, and the shard replies that it awaits.
@@ -85,9 +90,25 @@ impl QueryProxy {
         request: Request,
         ctx: &mut Context<P>,
     ) {
+        match self.begin_round(client, enlistment, request, ctx) {
+            Some(id) if request.kind.is_of_rows() => self.route_statement(id, request, ctx),
+            Some(id) => self.end_transaction(id, request.kind, ctx),
+            None => {}
+        }
+    }
+
+    /// Makes a request the current one of its transaction. If that is not possible, it answers the request.
+    pub(super) fn begin_round<P: SqlHost>(
+        &mut self,
+        client: NodeId,
+        enlistment: Enlistment,
+        request: Request,
+        ctx: &mut Context<P>,
+    ) -> Option<TransactionId> {
         let (id, now) = (enlistment.id(), ctx.monotonic());
         if enlistment.opens() && self.transactions.len() >= self.settings.proxy_in_flight_max {
-            return ctx.send(client, Response::failed(request.id, Cause::Overloaded));
+            ctx.send(client, Response::failed(request.id, Cause::Overloaded));
+            return None;
         }
         if enlistment.opens() && !self.abandoned.has(id) {
             self.transactions.entry(id).or_insert(Coordinated {
@@ -95,6 +116,7 @@ impl QueryProxy {
                 participants: Vec::new(),
                 round: None,
                 used: now,
+                answer: None,
             });
         }
         let Some(transaction) =
@@ -106,15 +128,20 @@ impl QueryProxy {
                 self.abandon(id, ctx);
             }
             let outcome = if is_abort { Outcome::Ok } else { Outcome::Failed(Cause::TransactionLost) };
-            return ctx.send(client, Response::ended(request.id, outcome));
+            ctx.send(client, Response::ended(request.id, outcome));
+            return None;
         };
         let (answers, gathered) = (Vec::new(), Gathered::default());
         transaction.round =
             Some(Round { request, sent: request.kind, awaited: 0, failure: None, answers, gathered });
         transaction.used = now;
-        let (all, mode) = (transaction.participants.clone(), self.across_shards());
-        match request.kind {
-            kind if kind.is_of_rows() => self.route_statement(id, request, ctx),
+        Some(id)
+    }
+
+    fn end_transaction<P: SqlHost>(&mut self, id: TransactionId, kind: OperationKind, ctx: &mut Context<P>) {
+        let (all, mode) = (self.coordinated(id).participants.clone(), self.across_shards());
+        match kind {
+            _ if all.is_empty() => self.finish(id, Outcome::Ok, ctx),
             OperationKind::Abort => self.ask_shards(id, OperationKind::Abort, &all, ctx),
             _ if all.len() > 1 && mode == AcrossShards::TwoPhase => {
                 self.ask_shards(id, OperationKind::Prepare, &self.transactions[&id].others(), ctx);
@@ -155,7 +182,10 @@ impl QueryProxy {
         let participants: Vec<Participant> = (0..shards).map(participant).collect();
         let (answers, gathered) = (Vec::new(), Gathered::default());
         let round = Some(Round { request, sent: request.kind, awaited: 0, failure: None, answers, gathered });
-        self.transactions.insert(id, Coordinated { client, participants: participants.clone(), round, used });
+        self.transactions.insert(
+            id,
+            Coordinated { client, participants: participants.clone(), round, used, answer: None },
+        );
         self.ask_shards(id, OperationKind::Status, &participants, ctx);
     }
 
@@ -168,41 +198,73 @@ impl QueryProxy {
             OperationKind::Range => self.scanned(&request),
             _ => vec![self.map.shard_of(self.settings.point(request.key)) as u16],
         };
-        let known = &self.transactions[&id].participants;
-        let new: Vec<u16> =
-            shards.iter().copied().filter(|shard| known.iter().all(|known| known.shard != *shard)).collect();
-        if known.len() + new.len() > 1 && self.across_shards() == AcrossShards::Refused {
-            return self.fail(id, Outcome::Failed(Cause::CrossShard), ctx);
-        }
-        if shards.is_empty() || new.iter().any(|shard| !self.map.shards[usize::from(*shard)].serving) {
-            return self.fail(id, Outcome::Failed(Cause::NoPrimary), ctx);
+        if let Some(cause) = self.obstacle(id, &shards) {
+            return self.fail(id, Outcome::Failed(cause), ctx);
         }
         self.round(id).awaited = shards.len();
         for shard in shards {
-            let opens = new.contains(&shard);
-            if opens {
-                let node = self.pick(shard.into(), true, ctx.monotonic());
-                let epoch = self.settings.epoch_of(&self.map.shards[usize::from(shard)]);
-                self.coordinated(id).participants.push(Participant {
-                    shard,
-                    node,
-                    epoch,
-                    key: request.key,
-                    has_written: false,
-                });
-            }
-            let participants = &mut self.coordinated(id).participants;
-            let participant =
-                participants.iter_mut().find(|known| known.shard == shard).expect("it has joined");
+            let (participant, enlistment) = self.join(id, shard, request.key, ctx.monotonic());
             participant.has_written |= request.is_write();
             let participant = *participant;
-            self.call(
-                participant,
-                Request { transaction: Some(Enlistment::new(id, opens)), ..request },
-                true,
-                ctx,
-            );
+            self.call(participant, Request { transaction: Some(enlistment), ..request }, true, ctx);
         }
+    }
+
+    /// Returns why a transaction cannot send a statement to some shards.
+    pub(super) fn obstacle(&self, id: TransactionId, shards: &[u16]) -> Option<Cause> {
+        let known = &self.transactions[&id].participants;
+        let new = || shards.iter().filter(|shard| known.iter().all(|known| known.shard != **shard));
+        if known.len() + new().count() > 1 && self.across_shards() == AcrossShards::Refused {
+            return Some(Cause::CrossShard);
+        }
+        (shards.is_empty() || new().any(|shard| !self.map.shards[usize::from(*shard)].serving))
+            .then_some(Cause::NoPrimary)
+    }
+
+    /// Makes a shard take part in a transaction, and returns it with the enlistment of its next statement.
+    pub(super) fn join(
+        &mut self,
+        id: TransactionId,
+        shard: u16,
+        key: KeyId,
+        now: SimTime,
+    ) -> (&mut Participant, Enlistment) {
+        let known = self.transactions[&id].participants.iter().position(|known| known.shard == shard);
+        let place = known.unwrap_or_else(|| {
+            let (node, epoch) = (
+                self.pick(shard.into(), true, now),
+                self.settings.epoch_of(&self.map.shards[usize::from(shard)]),
+            );
+            let participants = &mut self.coordinated(id).participants;
+            participants.push(Participant { shard, node, epoch, key, has_written: false });
+            participants.len() - 1
+        });
+        let transaction = self.coordinated(id);
+        transaction.used = now;
+        (&mut transaction.participants[place], Enlistment::new(id, known.is_none()))
+    }
+
+    /// Returns the shards that take part in a transaction.
+    pub(super) fn shards_in(&self, id: TransactionId) -> impl Iterator<Item = u16> {
+        self.transactions[&id].participants.iter().map(|participant| participant.shard)
+    }
+
+    /// Lets a transaction take its client's next request.
+    pub(super) fn end_round(&mut self, id: TransactionId) {
+        self.coordinated(id).round = None;
+    }
+
+    /// Commits a transaction that the proxy has opened for one SQL statement, and then sends the statement's answer.
+    pub(super) fn commit_with<P: SqlHost>(
+        &mut self,
+        id: TransactionId,
+        answer: Rc<Answer>,
+        ctx: &mut Context<P>,
+    ) {
+        self.coordinated(id).answer = Some(answer);
+        let round = self.round(id);
+        round.request = Request::of_transaction(round.request.id, OperationKind::Commit, id, 0);
+        self.end_transaction(id, OperationKind::Commit, ctx);
     }
 
     fn coordinated(&mut self, id: TransactionId) -> &mut Coordinated {
@@ -250,9 +312,12 @@ impl QueryProxy {
             to.node = self.pick(shard, true, now);
         }
         let part = Part::first(Ticket::default(), to.shard, 0, 0);
-        let statement = request.transaction_id().filter(|_| is_awaited).map(|id| (id, request.id));
+        let awaiter = request
+            .transaction_id()
+            .filter(|_| is_awaited)
+            .map_or(Awaiter::Query, |id| Awaiter::Transaction(id, request.id));
         // The table has room for one call and one abort per transaction and shard.
-        if let Ok(ticket) = self.sent.insert(now, Sent { part, proxy: to.node, statement }) {
+        if let Ok(ticket) = self.sent.insert(now, Sent { part, proxy: to.node, awaiter }) {
             self.send(to.node, shard, ticket, (request, self.sent.timeout()), ctx);
         }
     }
@@ -371,12 +436,20 @@ impl QueryProxy {
             client,
             round: Some(Round { request, sent, mut answers, .. }),
             participants,
+            answer,
             ..
         }) = self.transactions.remove(&id)
         else {
             return;
         };
         let whole = Response::ended(request.id, outcome);
+        if let Some(answer) = answer {
+            return if outcome.is_ok() {
+                ctx.send(client, Answered::new(whole, answer))
+            } else {
+                ctx.send(client, whole)
+            };
+        }
         if participants.len() == 1 || answers.is_empty() {
             return ctx.send(client, answers.pop().unwrap_or(whole));
         }
@@ -390,7 +463,7 @@ impl QueryProxy {
 
     /// Fails a transaction, and rolls it back where possible. If the decision is unknown, prepared shards
     /// stay in doubt.
-    fn fail<P: SqlHost>(&mut self, id: TransactionId, outcome: Outcome, ctx: &mut Context<P>) {
+    pub(super) fn fail<P: SqlHost>(&mut self, id: TransactionId, outcome: Outcome, ctx: &mut Context<P>) {
         let Round { request, sent, ref answers, .. } = *self.round(id);
         let ended: Vec<u16> =
             answers.iter().filter(|answer| answer.outcome.is_ok()).map(|answer| answer.shard).collect();
@@ -421,6 +494,17 @@ impl QueryProxy {
         if !self.transactions.get(&id).is_some_and(is_before_commit) {
             return;
         }
+        self.send_aborts(id, ctx);
+        self.finish(id, Outcome::Failed(Cause::Aborted), ctx);
+    }
+
+    /// Rolls back a transaction that the proxy has opened itself, without telling the client.
+    pub(super) fn abort_quietly<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
+        self.send_aborts(id, ctx);
+        self.transactions.remove(&id);
+    }
+
+    fn send_aborts<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         let operation = OperationId(id.0);
         for participant in self.transactions[&id].participants.clone() {
             self.call(
@@ -430,7 +514,6 @@ impl QueryProxy {
                 ctx,
             );
         }
-        self.finish(id, Outcome::Failed(Cause::Aborted), ctx);
     }
 
     fn abandon_where<P: SqlHost>(&mut self, is_left: &dyn Fn(&Coordinated) -> bool, ctx: &mut Context<P>) {

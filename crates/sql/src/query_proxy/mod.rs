@@ -12,6 +12,9 @@
 //! then merges, sorts and limits their rows. If one shard fails, the whole query fails. If keys move between
 //! shards meanwhile, the proxy asks again.
 //!
+//! A SQL statement that somebody types is planned here. Each shard gets what it can do alone, and the proxy joins, groups
+//! and sorts the rest. A write that needs several calls becomes a transaction. The proxy learns the schema from the shards.
+//!
 //! Each query carries its deadline. The wait before a retry grows exponentially and varies at random (jitter), and a budget
 //! limits the retries. Each shard has a circuit breaker. A buffer keeps writes while a shard has no primary or hands keys
 //! over to another shard, and afterwards sends a set number of them at a time. VTGate buffers only during planned changes, and also holds back reads from the
@@ -23,7 +26,7 @@
 //! other's. No shard sees a deadlock across shards, so that ends with a time-out. In textbook two-phase commit the
 //! proxy is the coordinator: it logs each decision on its own disk, and prepared shards block while it is down.
 //!
-//! Simplified: statements of a transaction are neither buffered nor sent again. A query takes its core time when it arrives, and more for each row that is merged. A join is a nested loop
+//! Simplified: statements of a transaction are neither buffered nor sent again, and typed SQL only follows a newer map. A query takes its core time when it arrives, and more for each row that is merged. A join is a nested loop
 //! over one row. If a shard has several shard proxies, they are used in turn, and one that did not answer is avoided for a
 //! second. If a connection is refused, the query goes to another node at once, if another node can answer it.
 //!
@@ -36,6 +39,7 @@ mod coordinator;
 mod cut_over;
 mod decisions;
 pub mod gather;
+mod programs;
 mod routing;
 
 use super::abandoned::Abandoned;
@@ -50,6 +54,7 @@ use decisions::Decisions;
 use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::retry::{RetryBudget, RetryDecision, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_rows::program::Schema;
 use faultline_tables::plan::Reach;
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
 use faultline_workload::operation::{
@@ -111,9 +116,17 @@ impl Query {
 struct Sent {
     part: Part,
     proxy: NodeId,
-    /// The transaction and operation that await this call, or `None` if the call belongs to a plain query or
-    /// is not awaited.
-    statement: Option<(TransactionId, OperationId)>,
+    awaiter: Awaiter,
+}
+
+/// What waits for the reply to an attempt.
+#[derive(Clone, Copy)]
+enum Awaiter {
+    /// The plain query of the attempt's part, if it has one.
+    Query,
+    Transaction(TransactionId, OperationId),
+    /// A SQL statement, with the place of the call in its round.
+    Program(OperationId, u16),
 }
 
 /// A stateless proxy that routes client queries to shards.
@@ -124,6 +137,9 @@ pub struct QueryProxy {
     queries: PendingTable<Query>,
     sent: PendingTable<Sent>,
     transactions: BTreeMap<TransactionId, Coordinated>,
+    programs: BTreeMap<OperationId, programs::Running>,
+    /// The schema in the last answer of a shard.
+    schema: Option<Rc<dyn Schema>>,
     decisions: Decisions,
     abandoned: Abandoned,
     budget: RetryBudget,
@@ -152,6 +168,8 @@ impl QueryProxy {
             queries: PendingTable::new(settings.proxy_timeout, settings.proxy_in_flight_max),
             sent: PendingTable::new(attempt_timeout, settings.proxy_in_flight_max * calls_per_query),
             transactions: BTreeMap::new(),
+            programs: BTreeMap::new(),
+            schema: None,
             decisions: Decisions::default(),
             abandoned: Abandoned::default(),
             budget: RetryBudget::default(),
@@ -211,8 +229,8 @@ impl QueryProxy {
     }
 
     /// Returns the CPU time to merge `rows`.
-    pub fn merge_time(rows: &[Row]) -> SimDuration {
-        SimDuration(MERGE_ROW.0 * rows.len() as u64)
+    pub fn merge_time(rows: usize) -> SimDuration {
+        SimDuration(MERGE_ROW.0 * rows as u64)
     }
 
     pub fn on_start<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
@@ -330,7 +348,7 @@ impl QueryProxy {
             return;
         }
         let proxy = self.pick(shard, for_primary, now);
-        match self.sent.insert(now, Sent { part, proxy, statement: None }) {
+        match self.sent.insert(now, Sent { part, proxy, awaiter: Awaiter::Query }) {
             Ok(ticket) => {
                 if let Some(query) = self.queries.get_mut(part.query) {
                     query.attempts_open = query.attempts_open.saturating_add(1);
@@ -351,11 +369,7 @@ impl QueryProxy {
         ctx: &mut Context<P>,
     ) {
         let entry = &self.map.shards[shard];
-        let remaining = if self.settings.deadlines {
-            Remaining(left.min(self.sent.timeout()))
-        } else {
-            Remaining::UNLIMITED
-        };
+        let remaining = self.remaining(left);
         if entry.proxies.is_empty() {
             let epoch = if request.needs_primary() { self.settings.epoch_of(entry) } else { 0 };
             ctx.send(to, SqlMessage::Execute { ticket, request, epoch, remaining, wait: SimDuration::ZERO });
@@ -365,6 +379,10 @@ impl QueryProxy {
         if let Some(at) = self.sent.arm() {
             ctx.set_timer_at(at, SqlTimer::AttemptTimeOut);
         }
+    }
+
+    fn remaining(&self, left: SimDuration) -> Remaining {
+        if self.settings.deadlines { Remaining(left.min(self.sent.timeout())) } else { Remaining::UNLIMITED }
     }
 
     // Answers.
@@ -380,12 +398,16 @@ impl QueryProxy {
         rows: &[Row],
         ctx: &mut Context<P>,
     ) {
-        let Some(Sent { part, statement, .. }) = self.sent.remove(ticket) else {
+        let Some(Sent { part, awaiter, .. }) = self.sent.remove(ticket) else {
             return;
         };
         let response = Response { shard: part.shard, ..response };
-        if let Some((transaction, _)) = statement {
-            return self.on_shard_answer(transaction, response, rows, ctx);
+        match awaiter {
+            Awaiter::Transaction(transaction, _) => {
+                return self.on_shard_answer(transaction, response, rows, ctx);
+            }
+            Awaiter::Program(id, place) => return self.on_call_ended((id, place), response, None, ctx),
+            Awaiter::Query => {}
         }
         self.attempt_ended(part);
         self.update_breaker(part.shard, response.outcome, ctx);
@@ -625,6 +647,7 @@ impl QueryProxy {
             SqlTimer::TimeOut => self.time_out(ctx),
             SqlTimer::AttemptTimeOut => self.attempt_time_out(ctx),
             SqlTimer::Retry { part } => self.retry(part, ctx),
+            SqlTimer::Reroute { statement } => self.restart(statement, ctx),
             SqlTimer::Sweep => self.sweep(ctx),
             SqlTimer::Announce { transaction } => self.announce_commit(transaction, ctx),
             SqlTimer::Buffer => self.expire_buffered(ctx),

@@ -36,7 +36,7 @@ pub use connection::AVOID_REPLICA_FOR;
 
 use super::event::{SqlHost, SqlTimer};
 use super::map_requests::{MAP_REFRESH, MapRequests};
-use super::message::{Remaining, Row, SqlMessage};
+use super::message::{Remaining, Routed, Row, SqlMessage};
 use super::query_proxy::gather::answer_with_rows;
 use super::settings::{ReadRouting, SqlSettings};
 use super::shard_map::{ShardEntry, ShardMap};
@@ -44,9 +44,11 @@ use faultline_call::pool::{Admission, ConnectionPool};
 use faultline_call::row_cache::RowCache;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
+use faultline_rows::program::Call;
 use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, ServedBy,
 };
+use faultline_workload::statement::Answered;
 use faultline_workload::transaction::TransactionId;
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -65,6 +67,8 @@ struct AdmittedQuery {
     query_proxy: NodeId,
     ticket: Ticket,
     request: Request,
+    /// The SQL statement that the request stands for.
+    call: Option<Rc<Call>>,
     /// The time after which the query is dropped, or `None` if it has no deadline.
     deadline: Option<SimTime>,
     /// Index of the target server in the shard's list.
@@ -210,9 +214,31 @@ impl ShardProxy {
 
     /// Handles a query from a caller without a query proxy.
     pub fn on_request<P: SqlHost>(&mut self, from: NodeId, request: Request, ctx: &mut Context<P>) {
+        self.on_call(from, request, None, ctx);
+    }
+
+    /// The same for a query that is a SQL statement if it has a `call`.
+    pub fn on_call<P: SqlHost>(
+        &mut self,
+        from: NodeId,
+        request: Request,
+        call: Option<Rc<Call>>,
+        ctx: &mut Context<P>,
+    ) {
         self.direct = self.direct.wrapping_add(1);
         let (ticket, stamp) = (Ticket::outside(self.direct), self.entry().stamp);
-        self.on_query(from, ticket, request, stamp, Remaining::UNLIMITED, ctx);
+        self.admit(from, ticket, (request, call), stamp, Remaining::UNLIMITED, ctx);
+    }
+
+    pub fn on_statement<P: SqlHost>(&mut self, query_proxy: NodeId, routed: Routed, ctx: &mut Context<P>) {
+        self.admit(
+            query_proxy,
+            routed.ticket,
+            (routed.request, Some(routed.call)),
+            routed.stamp,
+            routed.remaining,
+            ctx,
+        );
     }
 
     pub fn on_query<P: SqlHost>(
@@ -220,6 +246,18 @@ impl ShardProxy {
         query_proxy: NodeId,
         ticket: Ticket,
         request: Request,
+        stamp: u32,
+        remaining: Remaining,
+        ctx: &mut Context<P>,
+    ) {
+        self.admit(query_proxy, ticket, (request, None), stamp, remaining, ctx);
+    }
+
+    fn admit<P: SqlHost>(
+        &mut self,
+        query_proxy: NodeId,
+        ticket: Ticket,
+        (request, call): (Request, Option<Rc<Call>>),
         stamp: u32,
         remaining: Remaining,
         ctx: &mut Context<P>,
@@ -252,6 +290,7 @@ impl ShardProxy {
             query_proxy,
             ticket,
             request,
+            call,
             deadline,
             at: 0,
             fell_back: false,
@@ -356,9 +395,21 @@ impl ShardProxy {
             ReadRouting::ReadYourWrites { wait } if !for_primary => wait,
             _ => SimDuration::ZERO,
         };
+        let call = query.call.clone();
         match self.executing.insert(now, query) {
             Ok(ticket) => {
-                ctx.send(node, SqlMessage::Execute { ticket, request, epoch, remaining, wait });
+                let message = match call {
+                    Some(call) => SqlMessage::Statement(Box::new(Routed {
+                        ticket,
+                        request,
+                        call,
+                        stamp: 0,
+                        epoch,
+                        remaining,
+                    })),
+                    None => SqlMessage::Execute { ticket, request, epoch, remaining, wait },
+                };
+                ctx.send(node, message);
                 if let Some(at) = self.executing.arm() {
                     ctx.set_timer_at(at, SqlTimer::TimeOut);
                 }
@@ -453,6 +504,22 @@ impl ShardProxy {
             }
             self.release(&query, response.outcome, ctx);
         }
+    }
+
+    pub fn on_answer<P: SqlHost>(
+        &mut self,
+        ticket: Ticket,
+        Answered { response, answer }: Answered,
+        ctx: &mut Context<P>,
+    ) {
+        let Some(query) = self.executing.remove(ticket) else { return };
+        let response = Response { shard: self.shard as u16, ..response };
+        if query.ticket.is_outside() {
+            ctx.send(query.query_proxy, Answered { response, answer });
+        } else {
+            ctx.send(query.query_proxy, SqlMessage::Answer { ticket: query.ticket, response, answer });
+        }
+        self.release(&query, response.outcome, ctx);
     }
 
     pub fn on_lag(&mut self, from: NodeId, executed: u64, lag: SimDuration) {

@@ -22,6 +22,7 @@ use faultline_workload::operation::{
     KeyId, Number, Operand, OperationId, OperationKind, Outcome, Request, Response, Selected,
 };
 use faultline_workload::route::Topology;
+use faultline_workload::statement::Answered;
 use faultline_workload::steps::Stepped;
 use std::rc::Rc;
 
@@ -57,7 +58,7 @@ conversions! { Packet:
     Request => Packet::Request,
     Response => |response| Packet::Answer(response.outcome),
     Stepped => |steps| Packet::Answer(steps.last().outcome),
-    Selected | Rc<Topology> => |_| Packet::Unused,
+    Answered | Selected | Rc<Topology> => |_| Packet::Unused,
 }
 
 impl Message for Packet {

@@ -2,6 +2,7 @@
 
 use super::{Client, ClientHost, PendingOperation};
 use crate::operation::{OperationId, OperationKind, Outcome, Request, Response};
+use crate::statement::Statement;
 use faultline_engine::{Context, NodeId, Ticket};
 
 impl Client {
@@ -18,6 +19,9 @@ impl Client {
             return self.route.send_batch(endpoint, &batch, ctx);
         }
         match &waiting.steps {
+            None if let Some(call) = &waiting.call => {
+                self.route.send_statement(endpoint, Statement { request, call: (**call).clone() }, ctx)
+            }
             Some(steps) => {
                 self.route.send_steps(endpoint, steps.clone(), ctx);
                 self.route.send_health_checks(ctx);

@@ -22,11 +22,13 @@ mod following;
 mod holding;
 mod named;
 mod scripted;
+mod statements;
 mod transaction;
 
 pub use super::operation::MALFORMED_ROWS;
 pub use following::{Follow, followed};
 pub use scripted::ScriptedRequest;
+pub use statements::Ended;
 
 use super::client_event::{ClientControl, ClientEvent, Completed};
 use super::client_settings::{ClientSettings, CountedWrites, Updates};
@@ -38,6 +40,7 @@ use super::operation::{
 };
 use super::probe::{Probe, Prober};
 use super::route::{Route, Topology};
+use super::statement::{Call, Statement};
 use super::statements::Work;
 use super::steps::Steps;
 use faultline_engine::{Context, NodeId, PendingTable, Process, SimDuration, SimTime, Ticket};
@@ -66,7 +69,7 @@ pub enum ClientTimer {
 faultline_engine::trait_alias! {
     /// The bounds on a process type that hosts a client.
     pub trait ClientHost = Process<
-        Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps>,
+        Message: From<Request> + From<Heartbeat> + From<Put> + From<Steps> + From<Statement>,
         Timer: From<ClientTimer>,
         Output: From<ClientEvent>,
     >
@@ -77,6 +80,8 @@ struct PendingOperation {
     request: Request,
     /// All steps of a multi-step request, of which `request` is the first; `None` for a single operation.
     steps: Option<Steps>,
+    /// The SQL or CQL statement that `request` stands for.
+    call: Option<Box<Call>>,
     /// The request's index among the workload's named ones, if it has a name.
     named: Option<u8>,
     invoked: SimTime,
@@ -115,6 +120,7 @@ pub struct Client {
     /// For each key, a script's last read of siblings, kept as the causal context for its next write.
     contexts: BTreeMap<KeyId, Got>,
     transaction: Option<Box<transaction::Transaction>>,
+    ended: Option<Box<Ended>>,
     next_number: u64,
     load_factors: Vec<f64>,
     hot_shares: Vec<f64>,
@@ -146,6 +152,7 @@ impl Client {
             generator,
             contexts: BTreeMap::new(),
             transaction: None,
+            ended: None,
             next_number: 1,
             load_factors: Vec::new(),
             hot_shares: Vec::new(),
@@ -528,6 +535,7 @@ impl Client {
         PendingOperation {
             request,
             steps: None,
+            call: None,
             named: None,
             invoked,
             endpoint: 0,

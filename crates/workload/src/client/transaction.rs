@@ -1,7 +1,7 @@
 //! A scripted client's transaction. The whole transaction counts as one request; its statements are not
 //! counted separately.
 
-use super::{Client, ClientHost, PendingOperation, ScriptedRequest};
+use super::{Client, ClientHost, Ended, PendingOperation, ScriptedRequest};
 use crate::client_event::{ClientEvent, Completed};
 use crate::operation::{
     Cause, Operand, OperationKind, Outcome, Precondition, Request, Response, Selected, Versioned,
@@ -30,12 +30,7 @@ impl Client {
     /// transaction, is a no-op.
     pub(super) fn on_statement<P: ClientHost>(&mut self, scripted: ScriptedRequest, ctx: &mut Context<P>) {
         let (request, now) = (scripted.request, ctx.monotonic());
-        let mut waiting = PendingOperation {
-            is_statement: true,
-            ..self.scripted(self.waiting_for(request, now), scripted)
-        };
-        waiting.endpoint =
-            scripted.asks.map_or_else(|| self.route.pick(request.key, true, now), |_| waiting.endpoint);
+        let mut waiting = self.statement_for(scripted, now);
         if request.kind == OperationKind::Begin && self.transaction.is_none() {
             ctx.output(ClientEvent::Invoked { id: request.id, kind: request.kind, key: request.key });
             let open = Open::new(TransactionId(request.id.0));
@@ -52,6 +47,20 @@ impl Client {
             Some(Err(buffered)) => self.on_response(Response::ok(request.id, buffered, 0), ctx),
             None => self.on_response(Response::ended(request.id, Outcome::Ok), ctx),
         }
+    }
+
+    /// Returns the pending operation of a statement, with its endpoint.
+    pub(super) fn statement_for(&mut self, scripted: ScriptedRequest, now: SimTime) -> PendingOperation {
+        let request = scripted.request;
+        let mut waiting = PendingOperation {
+            is_statement: true,
+            ..self.scripted(self.waiting_for(request, now), scripted)
+        };
+        let needs_primary = request.kind != OperationKind::Query || self.transaction.is_some();
+        waiting.endpoint = scripted
+            .asks
+            .map_or_else(|| self.route.pick(request.key, needs_primary, now), |_| waiting.endpoint);
+        waiting
     }
 
     /// Returns the logged batch to send for a commit, or `None` if the transaction is not a batch.
@@ -85,6 +94,7 @@ impl Client {
         let (request, mut response) = (waiting.request, *answers.last().expect("a statement has an answer"));
         if let Some(transaction) = &mut self.transaction
             && request.kind.is_of_rows()
+            && waiting.call.is_none()
         {
             response = transaction.note(waiting, response);
         }
@@ -104,6 +114,7 @@ impl Client {
             answers.last_mut().into_iter().for_each(|whole| whole.outcome = outcome);
             self.transaction_ended(*transaction, waiting, &answers, ctx);
         }
+        self.ended = Some(Box::new(Ended { id: request.id, outcome: response.outcome, answer: None }));
         ctx.output(ClientEvent::Statement(self.answered(waiting, &request, &response)));
     }
 
@@ -137,7 +148,7 @@ impl Client {
 impl Transaction {
     /// Turns a pending operation into a statement. Returns `Some(Ok(()))` to send it, `Some(Err(row))` if the
     /// write buffer answers it, and `None` if nothing needs sending.
-    fn prepare(&mut self, waiting: &mut PendingOperation) -> Option<Result<(), Versioned>> {
+    pub(super) fn prepare(&mut self, waiting: &mut PendingOperation) -> Option<Result<(), Versioned>> {
         let request = waiting.request;
         if !self.is_batch {
             waiting.request = match request.kind {

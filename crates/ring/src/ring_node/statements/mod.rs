@@ -264,7 +264,8 @@ impl RingNode {
         work: Work,
         ctx: &mut Context<P>,
     ) {
-        let answer = Answer { result, work, schema: self.schema().map(|schema| schema as _) };
+        let schema = self.schema().map(|schema| schema as _);
+        let answer = Answer { result, work, schema, is_outdated: false };
         let response = Response::ok(id, Versioned::default(), answer.bytes());
         ctx.send(client, Answered { response, answer: Rc::new(answer) });
     }

@@ -1,0 +1,169 @@
+//! SQL statements at a server. A primary runs them under concurrency control, and a replica on the rows that it has.
+//!
+//! A statement is evaluated at once. Its answer, or its commit, then waits for the core time of the rows that it has
+//! examined and written.
+
+use super::query::{Execute, PendingQuery};
+use super::statements::State;
+use super::{ENTRIES_PER_ROW_WRITE, MySql, QUERY_TIME_MAX};
+use crate::binlog::{CommitStep, Entry, Logged};
+use crate::event::{SqlHost, SqlToken};
+use crate::message::{Routed, SqlMessage};
+use crate::shard_map::KeyRange;
+use faultline_engine::{Context, NodeId, SimDuration, Ticket};
+use faultline_rows::answer::{Answer, Work};
+use faultline_rows::program::Call;
+use faultline_rows::storage::ReadOnly;
+use faultline_rows::store::{Change, Store};
+use faultline_workload::operation::{Cause, Response, ServedBy, Versioned};
+use faultline_workload::statement::Answered;
+use faultline_workload::transaction::TransactionId;
+use std::rc::Rc;
+
+/// The SQL statement of a query, and its answer once it has run.
+#[derive(Debug)]
+pub(super) struct Program {
+    pub call: Rc<Call>,
+    answer: Option<Rc<Answer>>,
+}
+
+/// A statement that waits for a core, with its transaction if it ran on a primary.
+pub(super) type Evaluating = (PendingQuery, Option<TransactionId>);
+
+impl Program {
+    pub fn of(call: Rc<Call>) -> Rc<Program> {
+        Rc::new(Program { call, answer: None })
+    }
+
+    /// Returns the answer to send with a response. One whose commit has failed gets none.
+    pub fn answer_with(&self, response: &Response) -> Option<Rc<Answer>> {
+        self.answer.clone().filter(|_| response.outcome.is_ok())
+    }
+}
+
+impl MySql {
+    /// Returns the committed rows of the tables that statements have created.
+    pub fn store(&self) -> &Store {
+        self.tables.store()
+    }
+
+    pub fn on_statement<P: SqlHost>(&mut self, proxy: NodeId, routed: Routed, ctx: &mut Context<P>) {
+        let Routed { ticket, request, call, epoch, remaining, .. } = routed;
+        self.admit(
+            proxy,
+            Execute { ticket, request, epoch, remaining, wait: SimDuration::ZERO },
+            Some(call),
+            ctx,
+        );
+    }
+
+    /// Returns why a statement must not run on this shard's rows. Without a query proxy, it needs all rows here.
+    pub(super) fn misrouting_of_program(&self, query: &PendingQuery) -> Option<Cause> {
+        let owned = self.range.map(KeyRange::points);
+        match &query.program.as_ref()?.call.assumes {
+            Some((_, assumed)) => (owned.as_ref() != Some(assumed)).then_some(Cause::StaleMap),
+            None => (self.range != Some(KeyRange::ALL)).then_some(Cause::CrossShard),
+        }
+    }
+
+    /// Returns whether a change is of rows that another shard has, or is about to take over.
+    pub(super) fn is_leaving(&self, change: &Change) -> bool {
+        let is_within = |range: KeyRange| change.point.is_none_or(|point| range.contains(point));
+        !self.range.is_some_and(is_within)
+            || self.frozen.as_ref().is_some_and(|frozen| is_within(frozen.range))
+    }
+
+    pub(super) fn run_program<P: SqlHost>(&mut self, query: PendingQuery, ctx: &mut Context<P>) {
+        if self.is_transactional(&query) {
+            return self.run_statement(query, ctx);
+        }
+        let (Some(program), Some(range)) = (&query.program, self.range) else {
+            return self.refuse(&query, Cause::StaleMap, ctx);
+        };
+        let mut rows = ReadOnly::new(self.store(), range.points());
+        let answer = program.call.run(&mut rows).expect("nothing interrupts a read without locks");
+        let work = Work { calls: 1, rows_examined: rows.rows_examined, entries_written: 0 };
+        self.charge((query, None), Rc::new(Answer { work, ..answer }), ctx);
+    }
+
+    /// Submits the core time of a statement's rows. Its arrival has paid for one row.
+    pub(super) fn charge<P: SqlHost>(
+        &mut self,
+        (query, id): Evaluating,
+        answer: Rc<Answer>,
+        ctx: &mut Context<P>,
+    ) {
+        let Work { rows_examined, entries_written, .. } = answer.work;
+        let program = query
+            .program
+            .as_ref()
+            .map(|program| Rc::new(Program { call: Rc::clone(&program.call), answer: Some(answer) }));
+        let evaluating = (PendingQuery { program, ..query }, id);
+        if rows_examined.max(entries_written) <= 1 {
+            return self.finish_program(evaluating, ctx);
+        }
+        let services = &self.settings.services;
+        let reading = services.row.sample(ctx.random()).0.saturating_mul(rows_examined);
+        let writing = (services.write.sample(ctx.random()).0 / ENTRIES_PER_ROW_WRITE)
+            .saturating_mul(entries_written.saturating_sub(1));
+        match self.evaluating.insert(ctx.monotonic(), evaluating) {
+            Ok(operation) => ctx.submit_work(
+                SimDuration(reading.saturating_add(writing)).min(QUERY_TIME_MAX),
+                SqlToken::Evaluated { operation },
+            ),
+            Err((query, id)) => {
+                self.refuse(&query, Cause::Overloaded, ctx);
+                id.into_iter().for_each(|id| self.roll_back(id, Cause::Overloaded, ctx));
+            }
+        }
+    }
+
+    pub(super) fn evaluated<P: SqlHost>(&mut self, operation: Ticket, ctx: &mut Context<P>) {
+        if let Some(evaluating) = self.evaluating.remove(operation) {
+            self.finish_program(evaluating, ctx);
+        }
+    }
+
+    fn finish_program<P: SqlHost>(&mut self, (query, id): Evaluating, ctx: &mut Context<P>) {
+        let served_by = if self.is_primary() { ServedBy::Primary } else { ServedBy::Replica };
+        let response = Response { served_by, ..Response::ok(query.request.id, Versioned::default(), 0) };
+        match id {
+            Some(id) if self.state_of(id) != Some(State::Active) => {
+                self.refuse(&query, Cause::TransactionLost, ctx)
+            }
+            Some(id) if query.request.transaction.is_none() => {
+                self.commit_transaction(id, CommitStep::Commit, query, ctx)
+            }
+            _ => self.reply(&query, response, ctx),
+        }
+    }
+
+    pub(super) fn send_program_answer<P: SqlHost>(
+        &mut self,
+        query: &PendingQuery,
+        response: Response,
+        answer: Rc<Answer>,
+        ctx: &mut Context<P>,
+    ) {
+        let Answered { response, answer } = Answered::new(response, answer);
+        if !query.is_direct() {
+            return ctx.send(query.proxy, SqlMessage::Answer { ticket: query.ticket, response, answer });
+        }
+        let response = self.release_connection(query.proxy, response, ctx);
+        ctx.send(query.proxy, Answered { response, answer });
+        self.keep_connection(query.proxy, ctx);
+        self.connections.answered(query.proxy, ctx.last_send_arrives());
+    }
+
+    /// Logs changes of tables that take no locks and have no client to answer, as resharding makes them.
+    pub(super) fn write_changes<P: SqlHost>(&mut self, changes: Vec<Change>, ctx: &mut Context<P>) {
+        if !changes.is_empty() {
+            self.enter(
+                Entry::of_transaction(self.next_position(), Logged::internal(changes), ctx.local_time()),
+                None,
+                None,
+                ctx,
+            );
+        }
+    }
+}
