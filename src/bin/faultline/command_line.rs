@@ -55,6 +55,7 @@ mod scenarios;
 mod script;
 mod shrink;
 mod site;
+mod sql;
 mod sweep;
 mod systems;
 mod terminal;
@@ -179,6 +180,8 @@ enum Command {
     Paths(paths::PathsOptions),
     /// Explains one SQL or CQL statement: which shards it asks, which indexes it uses, and how many rows it examines.
     Query(query::QueryOptions),
+    /// Runs SQL or CQL on a simulated cluster, which you can crash, cut and heal between statements.
+    Sql(sql::SqlOptions),
     /// Follows single requests, and shows where their time went.
     Trace(trace::TraceOptions),
     /// Says what became of the writes that both sides of a network partition had accepted.
@@ -576,6 +579,7 @@ pub fn main() -> ExitCode {
         Command::Check(options) => check::check(&options),
         Command::Explain(options) => explain::explain(&options),
         Command::Query(options) => query::query(&options),
+        Command::Sql(options) => sql::sql(&options),
         Command::Paths(options) => paths::paths(&options),
         Command::Trace(options) => trace::trace(&options),
         Command::Ledger(options) => ledger::ledger(&options),

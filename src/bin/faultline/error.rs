@@ -70,6 +70,8 @@ pub enum CommandError {
     #[error("--defaults-of: {system} is a part of the kind `{kind}`, and this scenario has none")]
     NoPartFor { system: String, kind: &'static str },
     #[error("{0}")]
+    Console(String),
+    #[error("{0}")]
     Lab(String),
     #[error("{0}")]
     Site(String),

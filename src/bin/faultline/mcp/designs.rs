@@ -25,7 +25,7 @@ const NODES_NAMED_MAX: usize = 60;
 /// Maximum number of fields that [`shortest`] tries to omit. Each try parses the whole scenario.
 const TRIES_MAX: usize = 1_500;
 
-/// An `id` from an earlier result, a name from list_scenarios, a Faultline link, or a scenario object (see describe_format).
+/// An earlier `id`, a name from list_scenarios, a link, or a scenario object (see describe_format).
 #[derive(Deserialize, JsonSchema)]
 #[schemars(extend("anyOf" = [{"type": "string"}, {"type": "object"}]))]
 pub struct ScenarioArgument(Value);

@@ -19,7 +19,7 @@ use serde_json::Value;
 #[serde(deny_unknown_fields)]
 pub struct HardenDesign {
     scenario: ScenarioArgument,
-    /// The name of the design; needed only if the scenario has several.
+    /// The design's name, if the scenario has several.
     cluster: Option<String>,
     /// As in find_break. For a drawing, no-acknowledged-write-lost and answered:95% if left out.
     #[serde(default)]

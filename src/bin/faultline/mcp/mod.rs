@@ -12,6 +12,7 @@ mod interview;
 mod runs;
 mod search;
 mod server;
+mod statements;
 mod tools;
 
 use super::error::CommandError;

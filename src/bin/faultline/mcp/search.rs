@@ -26,7 +26,7 @@ const SCHEDULES: u32 = 200;
 #[serde(deny_unknown_fields)]
 pub struct FindBreak {
     scenario: ScenarioArgument,
-    /// The name of the design; needed only if the scenario has several.
+    /// The design's name, if the scenario has several.
     cluster: Option<String>,
     /// One of no-acknowledged-write-lost, linearizable, never-older-than:1000ms, answered:95%, available:95%, p99-below:100ms,
     /// back-within:10000ms, one-primary, stores-agree, every-view-counted-once, serializable, snapshot-isolation,

@@ -4,7 +4,7 @@
 //! a line in `tools.rs` there, and a row in `docs/assistants.md`. Test: `tests/program/assistants.rs`.
 
 use super::call::{CallContext, Outcome, Refusal};
-use super::{designs, format, harden, interview, runs, search};
+use super::{designs, format, harden, interview, runs, search, statements};
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::parse::read_file;
 use rmcp::model::{self, ToolAnnotations};
@@ -25,6 +25,7 @@ const TOOLS: &[Entry] = &[
     entry::<designs::Import>("import_compose"),
     entry::<designs::Paths>("get_paths"),
     entry::<designs::Query>("explain_query"),
+    entry::<statements::RunSql>("run_sql"),
     entry::<runs::Run>("run_scenario"),
     entry::<runs::PlayScript>("run_script"),
     entry::<search::FindBreak>("find_break"),

@@ -1,0 +1,221 @@
+//! Compares random writes and queries with SQLite, which is the `sqlite3` module of Python.
+
+use crate::{SQL, Shell, dice, list};
+use faultline_console::Language;
+use faultline_test_worlds::seeds::Dice;
+use serde_json::{Value, json};
+use std::io::Write;
+use std::process::{Command, Stdio};
+
+/// Every unique key and foreign key holds the shard key, so they mean the same on any number of shards.
+pub const TABLES: &str = "
+CREATE TABLE t (id INT PRIMARY KEY, a INT, b INT NOT NULL DEFAULT 3 CHECK (b >= 0));
+CREATE INDEX t_a ON t (a, b);
+CREATE TABLE u (id INT, n INT, a INT, b INT, PRIMARY KEY (id, n), UNIQUE (id, a), FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE);
+CREATE INDEX u_b ON u (b);
+";
+
+const SQLITE: &str = "
+import json, sqlite3, sys
+tables, statements = json.load(sys.stdin)
+database = sqlite3.connect(':memory:', isolation_level=None)
+database.executescript('PRAGMA foreign_keys = ON;' + tables)
+def answer(statement):
+    try:
+        return database.execute(statement).fetchall()
+    except sqlite3.IntegrityError:
+        return None
+print(json.dumps([answer(statement) for statement in statements]))";
+
+fn pick<'a>(dice: &mut Dice, among: &[&'a str]) -> &'a str {
+    among[dice.below(among.len() as u32) as usize]
+}
+
+fn value(dice: &mut Dice) -> String {
+    if dice.one_in(7) { "NULL".to_string() } else { (i64::from(dice.below(12)) - 1).to_string() }
+}
+
+fn condition(dice: &mut Dice, table: &str, depth: u32) -> String {
+    let column = format!("{table}.{}", pick(dice, &["id", "a", "b"]));
+    let not = pick(dice, &["", "", "NOT "]);
+    match dice.below(if depth == 0 { 5 } else { 9 }) {
+        0 | 1 => format!("{column} {} {}", pick(dice, &["=", "=", "<", "<=", ">", ">=", "<>"]), value(dice)),
+        2 => format!("{column} IS {not}NULL"),
+        3 => format!("{column} {not}IN ({}, {}, {})", value(dice), value(dice), value(dice)),
+        4 => format!("{column} {not}BETWEEN {} AND {}", value(dice), value(dice)),
+        5 | 6 => format!(
+            "{not}({} {} {})",
+            condition(dice, table, depth - 1),
+            pick(dice, &["AND", "OR"]),
+            condition(dice, table, depth - 1)
+        ),
+        // MySQL refuses a subquery on the table that a statement writes.
+        kind => {
+            let (other, inner) = (if table == "t" { "u" } else { "t" }, pick(dice, &["id", "a", "b"]));
+            let filter = condition(dice, "s", 0);
+            match kind {
+                7 => format!("{column} {not}IN (SELECT s.{inner} FROM {other} s WHERE {filter})"),
+                _ => format!("{not}EXISTS (SELECT 1 FROM {other} s WHERE s.{inner} = {column} AND {filter})"),
+            }
+        }
+    }
+}
+
+pub fn write(dice: &mut Dice, language: Language) -> String {
+    let (id, other, table) = (dice.below(14), dice.below(14), pick(dice, &["t", "u"]));
+    match dice.below(14) {
+        0 | 1 => format!(
+            "INSERT INTO t VALUES ({id}, {}, {}), ({other}, {}, 1)",
+            value(dice),
+            value(dice),
+            value(dice)
+        ),
+        2 | 3 => format!("INSERT INTO t (id, a) VALUES ({id}, {})", value(dice)),
+        4..=6 => format!("INSERT INTO u VALUES ({id}, {}, {}, {})", dice.below(4), value(dice), value(dice)),
+        7 => format!(
+            "INSERT INTO u SELECT id, {}, b, a FROM t WHERE {}",
+            dice.below(9),
+            condition(dice, "t", 0)
+        ),
+        8 => format!(
+            "UPDATE {table} SET b = b + {} WHERE {}",
+            i64::from(dice.below(6)) - 3,
+            condition(dice, table, 1)
+        ),
+        9 => format!("UPDATE {table} SET a = {} WHERE {}", value(dice), condition(dice, table, 1)),
+        10 => format!("UPDATE {table} SET id = {other} WHERE id = {id}"),
+        11 => format!(
+            "DELETE FROM {table} WHERE {} AND {}",
+            condition(dice, table, 0),
+            condition(dice, table, 0)
+        ),
+        _ if language == Language::MYSQL => {
+            format!("DELETE FROM u WHERE id = {id} AND n = {}", dice.below(4))
+        }
+        _ => format!(
+            "INSERT INTO t VALUES ({id}, 1, 2) ON CONFLICT (id) DO UPDATE SET b = t.b + excluded.b WHERE t.a > 2"
+        ),
+    }
+}
+
+fn query(dice: &mut Dice) -> String {
+    let (table, left, right) =
+        (pick(dice, &["t", "u"]), pick(dice, &["id", "a", "b"]), pick(dice, &["id", "a", "b"]));
+    let (own, of_t, of_u) = (condition(dice, table, 2), condition(dice, "t", 1), condition(dice, "u", 0));
+    let join = pick(dice, &["JOIN", "LEFT JOIN"]);
+    match dice.below(10) {
+        0 => format!("SELECT * FROM {table} WHERE {own}"),
+        1 => format!(
+            "SELECT t.id, t.a, u.n, u.b FROM t {join} u ON t.{left} = u.{right} AND {of_u} WHERE {of_t}"
+        ),
+        2 => format!("SELECT t.id, u.n FROM t {join} u ON t.{left} = u.{right} WHERE {of_u}"),
+        3 => format!(
+            "SELECT {left}, COUNT(*), SUM(b), MIN(a), COUNT(DISTINCT a) FROM {table} WHERE {own} GROUP BY {left} HAVING COUNT(*) > {}",
+            dice.below(2)
+        ),
+        4 => format!("SELECT COUNT(a), SUM(a), MAX(b) FROM {table} WHERE {own}"),
+        5 => format!(
+            "SELECT id, b FROM t WHERE {of_t} ORDER BY b {}, id LIMIT 3 OFFSET {}",
+            pick(dice, &["ASC", "DESC"]),
+            dice.below(3)
+        ),
+        6 => format!(
+            "SELECT {left} FROM t WHERE {of_t} {} SELECT {right} FROM u WHERE {of_u}",
+            pick(dice, &["UNION", "UNION ALL", "EXCEPT", "INTERSECT"])
+        ),
+        7 => format!("SELECT id, (SELECT COUNT(*) FROM u WHERE u.{left} = t.{right}) FROM t WHERE {of_t}"),
+        8 => format!(
+            "SELECT id, RANK() OVER (PARTITION BY {left} ORDER BY id), SUM(b) OVER (ORDER BY id) FROM {table} WHERE {own}"
+        ),
+        _ => format!(
+            "WITH w AS (SELECT DISTINCT {left} AS k FROM u WHERE {of_u}) SELECT t.id, w.k FROM t {join} w ON w.k = t.{right}"
+        ),
+    }
+}
+
+fn statements(seed: u64, language: Language) -> Vec<String> {
+    let (dice, mut statements) = (&mut dice(seed), Vec::new());
+    for round in 0..80 {
+        // An error would end a transaction of PostgreSQL, but not one of SQLite, so each write has a savepoint.
+        if round % 8 == 7 {
+            statements.extend([
+                "BEGIN".to_string(),
+                format!("DELETE FROM t WHERE id = {}", dice.below(14)),
+                "SAVEPOINT s".to_string(),
+            ]);
+            statements.extend([write(dice, language), "ROLLBACK TO SAVEPOINT s".to_string(), query(dice)]);
+            statements.push(pick(dice, &["COMMIT", "ROLLBACK"]).to_string());
+        }
+        statements.extend([write(dice, language), write(dice, language), query(dice)]);
+    }
+    statements.extend(["SELECT * FROM t", "SELECT * FROM u"].map(String::from));
+    statements
+}
+
+fn sqlite(statements: &[String]) -> Value {
+    let mut python = Command::new("python3")
+        .args(["-c", SQLITE])
+        .stdin(Stdio::piped())
+        .stdout(Stdio::piped())
+        .spawn()
+        .expect("Python is installed");
+    python.stdin.take().unwrap().write_all(json!([TABLES, statements]).to_string().as_bytes()).unwrap();
+    serde_json::from_slice(&python.wait_with_output().unwrap().stdout).expect("SQLite answers")
+}
+
+/// Returns rows as sorted texts. MySQL's sums are decimals, which are printed in quotes.
+pub fn sorted(rows: &Value) -> Vec<String> {
+    let mut rows =
+        Vec::from_iter(rows.as_array().into_iter().flatten().map(|row| row.to_string().replace('"', "")));
+    rows.sort();
+    rows
+}
+
+fn compare(shards: u32, splits: bool) {
+    for (seed, (store, language)) in (0..6).zip(SQL.into_iter().cycle()) {
+        let statements = statements(seed + 100 * u64::from(shards), language);
+        let mut shell = Shell::seeded(language, shards, seed);
+        shell.rows(TABLES);
+        let expected = sqlite(&statements);
+        assert!(
+            list(&expected).iter().filter(|rows| sorted(rows).len() > 1).count() > 20,
+            "queries find rows"
+        );
+        for (index, (statement, expected)) in statements.iter().zip(list(&expected)).enumerate() {
+            // The statements go on while the rows are copied, and again once they have moved.
+            match index {
+                100 if splits => shell.take("\\split 1\n"),
+                _ if splits && index > 100 && statement == "BEGIN" => shell.take("\\wait 2s\n"),
+                _ => {}
+            }
+            let answer = shell.run(statement).remove(0);
+            let place = format!("{store}, seed {seed}, statement {index}: {statement}\n{answer}");
+            assert_eq!(answer.get("error").is_some(), expected.is_null(), "{place}");
+            assert!(
+                answer["sqlstate"].as_str().is_none_or(|state| state.starts_with("23") || state == "HY000"),
+                "{place}"
+            );
+            assert_eq!(sorted(&answer["rows"]), sorted(expected), "{place}");
+        }
+        let primaries = list(&shell.rows("\\nodes"))
+            .iter()
+            .filter(|node| node[1].as_str().unwrap().starts_with("primary"))
+            .count();
+        assert_eq!(primaries as u32, shards + u32::from(splits));
+    }
+}
+
+#[test]
+fn one_shard_answers_as_sqlite_does() {
+    compare(1, false);
+}
+
+#[test]
+fn four_shards_answer_as_sqlite_does() {
+    compare(4, false);
+}
+
+#[test]
+fn a_split_changes_no_answer() {
+    compare(2, true);
+}
