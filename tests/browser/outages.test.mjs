@@ -73,6 +73,8 @@ test("the goal judges the run that is shown, and names a change that the task fo
   const opened = await openPage(browser, { url: `${settings.url}#/outage/discord-2023`, screen });
   const { page } = opened;
   await page.getByRole("button", { name: "Try to prevent it" }).click();
+  // Until the next step is shown, a setting would change the design of the first one.
+  await page.getByRole("button", { name: "Run the team's fix beside yours" }).waitFor();
   await page.getByRole("button", { name: "Settings" }).first().click();
   await page.getByRole("spinbutton", { name: "Load", exact: true }).fill("100");
   await page.keyboard.press("Enter");
