@@ -52,7 +52,7 @@ pub fn describe(statement: &Statement, executor: &Executor) -> Result<Output> {
             output(["plan"], lines.into_iter().map(|line| [line]))
         }
         Statement::ExplainTable { table_name, .. } => {
-            let table = schema.table(&dialect.last_name(table_name))?;
+            let table = schema.table(&dialect.table_name(table_name))?;
             let row = |(place, column): (usize, &crate::schema::Column)| {
                 let indexes = table
                     .indexes

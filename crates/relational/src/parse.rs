@@ -172,7 +172,16 @@ impl Dialect {
         }
     }
 
-    /// Returns the last part of a name such as `public.users`. There is only one schema.
+    /// Returns the name of a table or a view. Only PostgreSQL's `public` can be left out, so `other.users` is not `users`.
+    pub(crate) fn table_name(self, name: &ast::ObjectName) -> String {
+        let parts = name.0.iter().filter_map(ast::ObjectNamePart::as_ident).map(|ident| self.name(ident));
+        match &Vec::from_iter(parts)[..] {
+            [schema, own] if schema == "public" && !self.is_mysql() => own.clone(),
+            parts => parts.join("."),
+        }
+    }
+
+    /// Returns the last part of a name such as `users.id` or `pg_catalog.now`.
     pub(crate) fn last_name(self, name: &ast::ObjectName) -> String {
         name.0
             .last()

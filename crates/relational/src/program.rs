@@ -69,7 +69,7 @@ impl Statement {
             return Ok(Output::default());
         };
         let (table, mut binder) =
-            (executor.schema.table(&self.dialect.last_name(name))?, Binder::new(before, self.dialect));
+            (executor.schema.table(&self.dialect.table_name(name))?, Binder::new(before, self.dialect));
         if before.table_by_id(table.id).is_some() {
             return Ok(Output::default());
         }

@@ -49,6 +49,21 @@ fn a_wrong_command_says_what_would_be_right_and_the_console_goes_on() {
 }
 
 #[test]
+fn a_table_of_another_schema_is_another_table() {
+    for (_, language) in SQL {
+        let mut shell = Shell::new(language, 1);
+        shell.rows("CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1);");
+        let answers = shell.run(
+            "SELECT * FROM other.t; INSERT INTO other.t VALUES (2); DELETE FROM other.t; TRUNCATE TABLE other.t;
+            ALTER TABLE other.t ADD v INT; DROP TABLE other.t;",
+        );
+        assert!(answers.iter().all(|answer| answer.get("error").is_some()), "{answers:?}");
+        let name = if language == Language::MYSQL { "t" } else { "public.t" };
+        assert_eq!(shell.rows(&format!("SELECT t.* FROM {name}")), json!([[1]]));
+    }
+}
+
+#[test]
 fn statements_behind_a_blocked_one_wait_their_turn() {
     let script =
         "CREATE TABLE t (id INT PRIMARY KEY, v INT); INSERT INTO t VALUES (1, 0); BEGIN; UPDATE t SET v = 1;

@@ -143,7 +143,7 @@ impl<'a> Binder<'a> {
                     (!partitions.is_empty(), "PARTITION"),
                     (!index_directives.is_empty(), "an index hint"),
                 ])?;
-                let name = self.dialect.last_name(name);
+                let name = self.dialect.table_name(name);
                 let query = self.named(&name)?;
                 (name, alias, query)
             }

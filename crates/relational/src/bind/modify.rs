@@ -192,7 +192,7 @@ impl<'a> Binder<'a> {
             (insert.partitioned.is_some(), "PARTITION"),
             (insert.overriding == Some(ast::InsertOverriding::User), "OVERRIDING USER VALUE"),
         ])?;
-        let table = self.table(&self.dialect.last_name(name))?;
+        let table = self.table(&self.dialect.table_name(name))?;
         self.ignores_errors = insert.ignore && self.dialect.is_mysql();
         let mut overridden = (*table).clone();
         for column in overridden

@@ -248,7 +248,7 @@ impl Editor {
             key.match_kind.is_some_and(|kind| kind != ast::ConstraintReferenceMatchKind::Simple),
             "MATCH FULL or PARTIAL",
         )])?;
-        let (table, parent_name) = (&draft.table, self.dialect.last_name(&key.foreign_table));
+        let (table, parent_name) = (&draft.table, self.dialect.table_name(&key.foreign_table));
         let parent = if parent_name == table.name {
             Some(table)
         } else {

@@ -103,7 +103,7 @@ impl Editor {
             }
             Statement::AlterTable(alter)
                 if alter.if_exists
-                    && self.schema.find_table(&self.dialect.last_name(&alter.name)).is_none() => {}
+                    && self.schema.find_table(&self.dialect.table_name(&alter.name)).is_none() => {}
             Statement::AlterTable(alter) => {
                 self.edit(&alter.name, |editor, draft| {
                     alter.operations.iter().try_for_each(|operation| editor.alter(draft, operation))
@@ -145,7 +145,7 @@ impl Editor {
         name: &ast::ObjectName,
         change: impl FnOnce(&mut Editor, &mut Draft) -> Result<()>,
     ) -> Result<()> {
-        self.edit_table(&*self.schema.table(&self.dialect.last_name(name))?, change)
+        self.edit_table(&*self.schema.table(&self.dialect.table_name(name))?, change)
     }
 
     fn edit_table(

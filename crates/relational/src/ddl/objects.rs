@@ -13,7 +13,7 @@ use std::rc::Rc;
 impl Editor {
     pub(super) fn create_view(&mut self, create: &ast::CreateView) -> Result<()> {
         refuse(&[(create.materialized, "a materialized view"), (create.temporary, "a temporary view")])?;
-        let name = self.dialect.last_name(&create.name);
+        let name = self.dialect.table_name(&create.name);
         let mut binder = self.binder();
         let mut columns =
             Vec::from_iter(binder.query(&create.query)?.columns.into_iter().map(|(name, _)| name));
@@ -166,7 +166,7 @@ impl Editor {
     }
 
     pub(super) fn rename_index(&mut self, old: &ast::ObjectName, new: &ast::ObjectName) -> Result<()> {
-        let [old, new] = [old, new].map(|name| self.dialect.last_name(name));
+        let [old, new] = [old, new].map(|name| self.dialect.table_name(name));
         let Some(table) = self.table_of_index(&old) else { fail!(NO_TABLE, "index {old} does not exist") };
         if self.table_of_index(&new).is_some() {
             fail!(INDEX_EXISTS, "an index named {new} already exists");
@@ -191,7 +191,7 @@ impl Editor {
         cascades: bool,
     ) -> Result<()> {
         let mut tables = Vec::new();
-        for name in Vec::from_iter(names.iter().map(|name| self.dialect.last_name(name))) {
+        for name in Vec::from_iter(names.iter().map(|name| self.dialect.table_name(name))) {
             let schema = &mut self.schema;
             let was_there = match (kind, on) {
                 (ObjectType::Table, _) if if_exists && schema.find_table(&name).is_none() => false,

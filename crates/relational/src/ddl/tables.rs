@@ -25,7 +25,7 @@ impl Editor {
                 "a column list or WITH DATA in CREATE TABLE … AS",
             ),
         ])?;
-        let name = self.dialect.last_name(&create.name);
+        let name = self.dialect.table_name(&create.name);
         if create.if_not_exists && self.schema.find_table(&name).is_some() {
             return Ok(());
         }
@@ -140,7 +140,7 @@ impl Editor {
     }
 
     pub(super) fn rename_table(&mut self, draft: &mut Draft, name: &ast::ObjectName) -> Result<()> {
-        draft.table.name = self.dialect.last_name(name);
+        draft.table.name = self.dialect.table_name(name);
         self.check_unused(&draft.table.name)
     }
 
@@ -219,7 +219,7 @@ impl Editor {
         let ids = truncate
             .table_names
             .iter()
-            .map(|own| Ok(self.schema.table(&self.dialect.last_name(&own.name))?.id));
+            .map(|own| Ok(self.schema.table(&self.dialect.table_name(&own.name))?.id));
         let mut ids = ids.collect::<Result<Vec<_>>>()?;
         while let Some(child) = self.outside_child(&ids) {
             if truncate.cascade != Some(ast::CascadeOption::Cascade) {
