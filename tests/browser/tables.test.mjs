@@ -36,13 +36,51 @@ test("a scan is marked, and its index opens beside the original with its figures
   assert.deepEqual(await opened.accessibilityViolations(), []);
 
   await page.locator("#tables-statements").fill("SELECT totl FROM orders");
-  await shows(page.getByRole("alert"), /no column `totl`/);
+  await shows(page.getByRole("alert"), /column totl/);
   await page.locator("#tables-statements").fill("SELECT total FROM orders WHERE customer_id = ?");
   await shows(cell(page, "sales", 1), /1 of 4 shards/);
   await shows(cell(page, "sales", 0), /All 4 shards/);
   await opened.takeScreenshot("tables-differ");
   await press(page, "Use these in all designs");
   await shows(cell(page, "sales", 0), /1 of 4 shards/);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a wrong rule is refused, and the search shows the statements that break a right one", mainPath, async () => {
+  const opened = await openTables("seat-sold-twice", "Check, then insert");
+  const { page } = opened;
+  const rule = await page.locator("#tables-rules").inputValue();
+  await page.locator("#tables-rules").fill("SELECT nope FROM tickets");
+  await shows(page.locator(".tables-rules").getByRole("alert"), /nope/);
+  await opened.takeScreenshot("tables-rule-refused");
+  await page.locator("#tables-rules").fill(rule);
+  await shows(cell(page, "book", 0), /p99/);
+  await opened.takeScreenshot("tables-rule");
+  assert.deepEqual(await opened.accessibilityViolations(), []);
+  await press(page, "Close");
+  await page.getByText("Rule broken").first().waitFor({ timeout: 30_000 });
+  await opened.takeScreenshot("tables-rule-headline");
+  await page.getByRole("button", { name: "Can it be broken?" }).first().click();
+  await press(page, "Try to break it");
+  await press(page, "Find the smallest break");
+  await shows(page.getByRole("dialog").getByText(/Request B: INSERT INTO tickets/).first(), /1 row written/);
+  await opened.takeScreenshot("tables-rule-broken");
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a new request runs in every design, and its error is in view", long, async () => {
+  const opened = await openTables("chat-shard-key", "By message");
+  const { page } = opened;
+  for (let count = 0; count < 5; count++) await press(page, "Add a request");
+  await page.locator("#tables-statements").fill("SELECT nope FROM messages");
+  const error = page.locator(".tables-request").getByRole("alert");
+  await shows(error, /nope/);
+  const { y, height } = await error.boundingBox();
+  assert.ok(y + height <= LAPTOP.viewport.height, `${y}`);
+  await page.locator("#tables-statements").fill("SELECT id FROM messages WHERE sender_id = ?");
+  await shows(cell(page, "query-5", 1), /All 4 shards/);
   opened.assertNoProblems();
   await opened.close();
 });

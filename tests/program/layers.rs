@@ -88,6 +88,7 @@ fn the_scenario_format_uses_nothing_that_is_derived_from_it() {
             "script_clients",
             "service_tables",
             "tables",
+            "database",
             "timers",
         ],
         &["validate"],

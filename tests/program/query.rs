@@ -30,7 +30,9 @@ fn a_refusal_exits_with_1_and_a_mistake_with_2() {
         "{}",
         out(&on_ring)
     );
-    refused(&["query", &tables, "SELECT id FROM t WHERE g = 1 OR g = 2"], &["OR", "AND"]);
+    let either = json_of(&["query", &tables, "SELECT id FROM t WHERE g = 1 OR g = 2", "--json"]);
+    assert_eq!(either["rows_returned"].as_f64(), Some(20.0));
+    refused(&["query", &tables, "SELECT nope FROM t"], &["the statement", "nope"]);
     refused(
         &["query", &scratch.file("bad.sql", "CREATE TABLE t (\nid\n);"), by_group],
         &["bad.sql", "line 3"],
@@ -85,18 +87,90 @@ fn a_script_lists_the_rows_of_its_statements_and_shows_each_shard_that_is_asked(
 }
 
 #[test]
-fn a_script_draws_the_same_parameters_in_every_design_and_says_what_an_insert_does() {
+fn a_script_draws_the_same_parameters_in_every_design_and_reads_what_it_inserts() {
     let steps = json!([
-        ["ada", "sql", "INSERT INTO t (id, h) VALUES (500, 1)"],
-        ["ada", "sql", "SELECT id FROM t WHERE id = ?"]
+        ["ada", "sql", "INSERT INTO t (id, h) VALUES (500, 77)"],
+        ["ada", "sql", "SELECT id FROM t WHERE id = ?"],
+        ["ada", "sql", "SELECT id FROM t WHERE h = 77"]
     ]);
-    let drawn = [TABLES.to_string(), format!("{TABLES}\nCREATE GLOBAL INDEX ON t (h);")].map(|tables| {
+    let drawn = ["", "CREATE GLOBAL INDEX ON t (h);"].map(|index| {
+        let tables = format!("{TABLES}\nCREATE TABLE e (id INT); -- 0 rows\n{index}");
         let store = json!({"database": {"hash_shards": 3, "query_proxies": 1, "tables": tables}});
         let (answers, text) = sent(store, steps.clone());
-        assert!(text.contains("1 existing row overwritten"), "{text}");
+        assert!(text.contains("1 row written") && answers[2]["rows"] == json!([[500]]), "{text}");
         answers[1]["rows"][0][0].as_i64().unwrap()
     });
     assert_eq!(drawn[0], drawn[1]);
+}
+
+#[test]
+fn plans_follow_what_real_schemas_say() {
+    let scratch = Scratch::new("real-schemas");
+    let table = |columns: &str, more: &str| {
+        format!("CREATE TABLE t ( -- 1M rows\n id BIGINT PRIMARY KEY, {columns}\n); {more}")
+    };
+    let (index, cure) = ("/reads/0/index", "/cures/0");
+    for (tables, statement, field, expected) in [
+        (
+            table("at TIMESTAMP", ""),
+            "DELETE FROM t WHERE at < '2025-07-01' ORDER BY at LIMIT 100",
+            "/rows_written",
+            json!(100.0),
+        ),
+        (
+            table("phase ENUM('new', 'dead')", ""),
+            "SELECT * FROM t WHERE phase = 'new'",
+            "/rows_returned",
+            json!(500_000.0),
+        ),
+        (
+            table("a INT", "CREATE INDEX i ON t (a); DROP INDEX IF EXISTS i;"),
+            "SELECT * FROM t WHERE a = ?",
+            index,
+            Value::Null,
+        ),
+        (
+            table("a INT, b BOOL", "CREATE INDEX i ON t (a) WHERE b;"),
+            "SELECT * FROM t WHERE a < ?",
+            cure,
+            json!("Add an index on t (a)"),
+        ),
+        (
+            table("a INT, b INT, c INT, KEY (a, b DESC, c)", ""),
+            "SELECT * FROM t WHERE a = ? ORDER BY b, c",
+            "/sorted",
+            json!(true),
+        ),
+        (table("no VARCHAR(30), KEY (no)", ""), "SELECT * FROM t WHERE no = 17", index, Value::Null),
+        (table("a INT, KEY by_a (a)", ""), "SELECT * FROM t WHERE a IS NULL", index, json!("by_a")),
+        (
+            table("a INT, b INT", ""),
+            "SELECT * FROM t WHERE a IN (?, ?) ORDER BY b",
+            cure,
+            json!("Add an index on t (a)"),
+        ),
+        (
+            table("a INT", "SELECT create_distributed_table('t', 'a');"),
+            "SELECT * FROM t WHERE a = ?",
+            "/shards",
+            json!(1.0),
+        ),
+        (
+            table("a INT", ""),
+            "UPDATE t SET a = a + $1 WHERE id = $2 RETURNING a",
+            "/rows_written",
+            json!(1.0),
+        ),
+        (
+            table("a TEXT -- a frozen copy of the address", ""),
+            "SELECT * FROM t ORDER BY RAND() LIMIT 1",
+            "/rows_examined",
+            json!(1e6),
+        ),
+    ] {
+        let plan = json_of(&["query", &scratch.file("t.sql", tables), statement, "--json"]);
+        assert_eq!(plan.pointer(field), Some(&expected), "{statement}: {plan}");
+    }
 }
 
 #[test]

@@ -32,7 +32,7 @@ pub fn follow(session: &Session, mark: &Mark) -> Option<Playback> {
     }
     state.run_until(from, session.script());
     let operations = Some(witnesses.iter().map(|witness| witness.operation).collect());
-    state.clusters[cluster].watch(Focus { keys: vec![mark.violation.key], operations, shows_raft: false });
+    state.clusters[cluster].watch(Focus { keys: vec![mark.violation.key], operations, ..Focus::default() });
     state.run_until(to.min(session.end()), session.script());
     let mut design = played(&state.clusters[cluster], Titles::of(&layout(session), Some(mark.cluster)))?;
     // No step is sent, so only the moments tell the scenes apart.

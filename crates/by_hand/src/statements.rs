@@ -4,6 +4,7 @@ use crate::values::Subject;
 use faultline_cluster::script::cargo::{Purpose, RowPayload};
 use faultline_cluster::script::{Answer, StatementResult};
 use faultline_measure::written::whole;
+use faultline_rows::value::Value;
 use faultline_scenario::design::Design;
 use faultline_scenario::schema::Scenario;
 use faultline_scenario::tables::{declared, stores_of};
@@ -28,16 +29,29 @@ pub fn first_statement(scenario: &Scenario) -> Option<String> {
     Some(format!("SELECT * FROM {}{filter} LIMIT 5", table.name))
 }
 
+/// Returns whether a message is a statement on rows, or its result.
+fn is_of_statement(payload: &RowPayload) -> bool {
+    use OperationKind::{Execute, Query};
+    matches!(
+        payload.purpose,
+        Purpose::Request(Query | Execute) | Purpose::Response(Query | Execute, Outcome::Ok)
+    )
+}
+
 impl Subject<'_> {
     fn result_of(&self, answer: &Answer) -> Option<StatementResult> {
         let mut results = self.runner.results().iter();
-        self.runner.statement_result(results.position(|result| result.answer.as_ref() == Some(answer))?)
+        self.run
+            .statement_result(self.runner, results.position(|result| result.answer.as_ref() == Some(answer))?)
     }
 
     /// Says in a few words what a statement returned or wrote. `None` for any other answer.
     pub(crate) fn statement_summary(&self, answer: &Answer) -> Option<String> {
         Some(match self.result_of(answer)? {
-            StatementResult::Rows { rows, .. } if rows.len() > RESULT_ROWS_MAX => {
+            StatementResult::Failed(message) => message,
+            StatementResult::Rows { rows, .. }
+                if self.run.database().is_none() && rows.len() > RESULT_ROWS_MAX =>
+            {
                 text!("hand.statement.many-rows", most = whole(RESULT_ROWS_MAX as u64))
             }
             StatementResult::Rows { rows, .. } => text!("hand.statement.rows", count = rows.len()),
@@ -57,7 +71,8 @@ impl Subject<'_> {
         let Some(StatementResult::Rows { columns, rows }) = self.result_of(answer) else {
             return String::new();
         };
-        let cell = |value: &Option<i64>| value.map_or_else(|| "NULL".to_string(), |value| value.to_string());
+        let cell =
+            |value: &Value| faultline_setting::shortened(&value.to_string()).replace(char::is_control, " ");
         let listed = rows.iter().take(LISTED_MAX).map(|row| Vec::from_iter(row.iter().map(cell)));
         let lines = [columns].into_iter().filter(|_| !rows.is_empty()).chain(listed);
         let lines = faultline_markup::columns(lines, faultline_markup::Align::RightFrom(0));
@@ -67,14 +82,23 @@ impl Subject<'_> {
 
     /// Returns whether a message is a query, or the reply to one.
     pub(crate) fn is_of_query(&self, payload: &RowPayload) -> bool {
-        matches!(
-            payload.purpose,
-            Purpose::Request(OperationKind::Select) | Purpose::Response(OperationKind::Select, Outcome::Ok)
-        ) && self.run.catalog().is_some_and(|catalog| catalog.row_of(payload.key).is_some())
+        is_of_statement(payload)
+            || matches!(
+                payload.purpose,
+                Purpose::Request(OperationKind::Select)
+                    | Purpose::Response(OperationKind::Select, Outcome::Ok)
+            ) && self.run.catalog().is_some_and(|catalog| catalog.row_of(payload.key).is_some())
     }
 
     /// Describes a query, or a reply about a table. `None` for any other message.
     pub(crate) fn query_sent(&self, payload: &RowPayload, from: &str, to: &str) -> Option<String> {
+        if is_of_statement(payload) {
+            return Some(match (payload.purpose, payload.values.first().and_then(|count| count.number)) {
+                (Purpose::Request(_), _) => text!("hand.sent.statement", from, to),
+                (_, Some(count)) => text!("hand.sent.rows", from, to, count),
+                (_, None) => text!("hand.sent.reply", from, to),
+            });
+        }
         let catalog = self.run.catalog()?;
         let (segment, _) = catalog.row_of(payload.key)?;
         let table = catalog.data.table(segment.table);

@@ -67,7 +67,7 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
     }
     let rows: Vec<String> = report.final_rows.iter().map(|(key, value)| format!("{key} = {value}")).collect();
     // The rows of tables are too many to list.
-    if !rows.is_empty() || run.catalog().is_none() {
+    if !rows.is_empty() || run.catalog().is_none() && run.database().is_none() {
         let rows = if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") };
         let _ = write!(out, "\nin the end: {rows}");
     }

@@ -68,7 +68,9 @@ impl Subject<'_> {
         let held: Vec<&Holding> =
             holdings.filter(|holding| holding.keeping != StorageState::Absent).collect();
         match held.first() {
-            None if self.run.catalog().is_some() => text!("hand.said.tables").to_string(),
+            None if self.run.catalog().is_some() || self.run.database().is_some() => {
+                text!("hand.said.tables").to_string()
+            }
             None => text!("hand.said.empty").to_string(),
             Some(first)
                 if held

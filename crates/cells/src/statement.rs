@@ -12,12 +12,10 @@ use crate::selection::Selection;
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_rows::answer::{Output, SqlError};
 use faultline_rows::program;
+use faultline_rows::time::START_US;
 use faultline_rows::value::Value;
 use std::fmt::Debug;
 use std::rc::Rc;
-
-/// The time at which every run begins, in microseconds since 1970: 2026-01-01 00:00:00 UTC.
-const START_US: i64 = 1_767_225_600_000_000;
 
 /// Converts a reading of a node's clock (`Context::local_time`) to microseconds since 1970.
 pub fn wall_clock_us(local_time_ns: u64) -> i64 {

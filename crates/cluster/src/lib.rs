@@ -24,7 +24,9 @@ pub use faultline_node::{message, role};
 pub use measuring::bill;
 pub use measuring::copies;
 pub use measuring::{events, operations, stores::StoreFigures};
-pub use measuring::{flows, incidents, message_labels, tap, transactions, trouble, view_counts, watcher};
+pub use measuring::{
+    flows, incidents, message_labels, sql_history, tap, transactions, trouble, view_counts, watcher,
+};
 pub use {building::faults::effective_faults, measuring::user_figures::UserFigures, run::waiting::Waiting};
 
 /// The causes of harm, for the crates that explain them.

@@ -6,6 +6,7 @@ mod causes;
 mod keys;
 mod queries;
 mod requests;
+pub mod rules;
 mod second_runs;
 mod stores;
 mod views;
@@ -91,6 +92,8 @@ pub struct ClusterRun {
     expected_lifts: Vec<(SimTime, FaultId)>,
     /// The copy in which the waiting requests have ended, once somebody has asked for it.
     drained: OnceCell<Rc<ClusterRun>>,
+    /// What each rule has found in the run as it is, once somebody has asked.
+    found_by_rules: std::cell::RefCell<std::collections::BTreeMap<String, Option<u64>>>,
     /// In such a copy, the time at which it was made.
     drained_from: Option<SimTime>,
     /// Set if another web worker simulates this cluster: the latest trace hash that it reported. The local
@@ -160,6 +163,7 @@ impl ClusterRun {
             second_runs: SecondRuns::default(),
             expected_lifts: Vec::new(),
             drained: OnceCell::new(),
+            found_by_rules: Default::default(),
             drained_from: None,
             elsewhere: None,
         }
@@ -250,7 +254,7 @@ impl ClusterRun {
 
     /// Processes all events up to and including `until`.
     pub fn run_until(&mut self, until: SimTime) {
-        self.drained.take();
+        self.forget_outcome();
         while self.is_here() {
             let stop = self.interval_ends();
             let upto = until.min(stop);
@@ -307,7 +311,7 @@ impl ClusterRun {
         while self.interval_ends() < next {
             self.run_until(self.interval_ends());
         }
-        self.drained.take();
+        self.forget_outcome();
         self.simulation.step(None);
         Some(next)
     }
@@ -372,13 +376,13 @@ impl ClusterRun {
 
     /// Gives a node a command at the current simulated time, such as a statement for a client to send.
     pub fn control(&mut self, node: NodeId, control: Control) {
-        self.drained.take();
+        self.forget_outcome();
         self.simulation.control(node, control, None);
     }
 
     /// Begins a fault at the current simulated time.
     pub fn begin_fault(&mut self, fault: &FaultSpec) -> FaultId {
-        self.drained.take();
+        self.forget_outcome();
         self.prepare_second_runs(fault);
         self.baseline.get_or_init(|| Baseline::measure(&self.capacity(), self.world().now()).map(Rc::new));
         let id = self.simulation.begin_fault(fault);
@@ -388,7 +392,7 @@ impl ClusterRun {
 
     /// Ends a fault, and returns counts of what the fault affected. `None` if it had already ended.
     pub fn lift_fault(&mut self, id: FaultId) -> Option<Touched> {
-        self.drained.take();
+        self.forget_outcome();
         self.expected_lifts.retain(|(_, own)| *own != id);
         if let Some(fault) = self.injected_faults().iter().rposition(|fault| fault.id == id) {
             self.second_runs.note(self.world().now(), Act::Lift(fault));
@@ -416,5 +420,11 @@ impl ClusterRun {
             Happening::Operation(_) | Happening::WritesOfDeposed(_) => None,
         };
         self.take_events().into_iter().filter_map(notable).collect()
+    }
+
+    /// Forgets what was computed from the run's state, which is about to change.
+    fn forget_outcome(&mut self) {
+        self.drained.take();
+        self.found_by_rules.take();
     }
 }

@@ -4,10 +4,10 @@ use crate::client::{Client, Typed};
 use crate::command::{Command, HELP};
 use crate::inspect;
 use crate::printed::{Answered, Printed};
-use crate::splitter::{Piece, Splitter};
 use crate::store::Language;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_quantity::Unit;
+use faultline_rows::splitter::{Piece, Splitter};
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::schema::Scenario;
 use faultline_session::Session;
@@ -63,7 +63,7 @@ impl Console {
         let mut console = Console {
             session,
             language,
-            splitter: Splitter::new(language),
+            splitter: Splitter::new(language.syntax()),
             clients: Vec::new(),
             current: 0,
             free_nodes,

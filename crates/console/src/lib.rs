@@ -11,10 +11,9 @@ mod command;
 mod console;
 mod inspect;
 mod printed;
-mod splitter;
 mod store;
 
 pub use command::HELP;
 pub use console::{Console, ConsoleError};
 pub use printed::{Answered, Printed};
-pub use store::{Language, SHARDS_MAX, scenario_of};
+pub use store::{Language, SHARDS_MAX, scenario_of, scenario_on};

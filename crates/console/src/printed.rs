@@ -102,18 +102,12 @@ fn counted(count: u64, noun: &str) -> String {
 
 fn json_of(value: &Value, language: Language) -> Json {
     match value {
-        Value::Null => Json::Null,
-        Value::Bool(truth) => json!(truth),
-        Value::Int(number) => json!(number),
-        Value::Double(number) if number.is_finite() => json!(number),
-        // Widening would print 0.1 as 0.10000000149011612.
-        Value::Real(number) if number.is_finite() => json!(number.to_string().parse::<f64>().ok()),
         Value::Array(items) if language == Language::Cql => {
             items.iter().map(|item| json_of(item, language)).collect()
         }
         Value::Map(entries) => {
             entries.iter().map(|(key, value)| (key.to_string(), json_of(value, language))).collect()
         }
-        _ => json!(value.to_string()),
+        _ => faultline_report::script::json_of(value),
     }
 }

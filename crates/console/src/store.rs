@@ -1,9 +1,11 @@
 //! The cluster that a console runs on.
 
 use faultline_relational::Dialect;
+use faultline_rows::splitter::Syntax;
 use faultline_scenario::ScenarioError;
-use faultline_scenario::design::Content;
-use faultline_scenario::schema::{DatabaseEngine, Scenario};
+use faultline_scenario::database::{Contents, contents, is_sharded, store_with_tables};
+use faultline_scenario::design::{Content, Design};
+use faultline_scenario::schema::{DatabaseEngine, Scenario, SqlSection};
 use serde_json::{Value, json};
 
 pub const SHARDS_MAX: u32 = 64;
@@ -23,6 +25,14 @@ pub enum Language {
 impl Language {
     pub const MYSQL: Language = Language::Sql(Dialect::MySql);
     pub const POSTGRESQL: Language = Language::Sql(Dialect::PostgreSql);
+
+    pub(crate) fn syntax(self) -> Syntax {
+        match self {
+            Language::Sql(Dialect::MySql) => Syntax::MySql,
+            Language::Sql(Dialect::PostgreSql) => Syntax::PostgreSql,
+            Language::Cql => Syntax::Cql,
+        }
+    }
 
     pub(crate) fn of(content: &Content) -> Option<Language> {
         match content {
@@ -56,6 +66,21 @@ pub fn scenario_of(language: Language, shards: u32) -> Result<Scenario, Scenario
         "proxy_timeout_ms": TIMEOUT_MS - 5_000.0,
         "transactions": {"across_shards": "two_phase", "deadlock_timeout_ms": 20, "idle_timeout_ms": DURATION_MS},
     }}))
+}
+
+/// Returns the scenario of a console on another scenario's database, with its settings, its tables and their first rows.
+pub fn scenario_on(scenario: &Scenario, cluster: usize) -> Result<Scenario, String> {
+    let design = Design::of(&scenario.clusters[cluster]);
+    let store = store_with_tables(&design).or_else(|| design.databases().next());
+    let (_, sql) = store.ok_or(format!("{} has no SQL database", design.name))?;
+    let mut sql = SqlSection { statements: Default::default(), ..sql.clone() };
+    sql.query_proxies = sql.query_proxies.max(is_sharded(&sql).into());
+    sql.transactions.idle_timeout_ms = DURATION_MS;
+    let own = with_store(json!({"database": sql})).map_err(|error| error.to_string())?;
+    match contents(&own) {
+        Contents::Sizes(why) => Err(format!("the tables of {} keep no rows, because {why}", design.name)),
+        _ => Ok(Scenario { seed: scenario.seed, ..own }),
+    }
 }
 
 fn with_store(store: Value) -> Result<Scenario, ScenarioError> {

@@ -1,6 +1,7 @@
 //! The rows and operations that a script watches.
 
 use faultline_workload::operation::{KeyId, OperationId};
+use std::ops::Range;
 
 /// The rows and operations that a scripted run displays.
 #[derive(Clone, Debug, Default)]
@@ -11,11 +12,17 @@ pub struct Focus {
     pub operations: Option<Vec<OperationId>>,
     /// Whether an event log's Raft activity is displayed too.
     pub shows_raft: bool,
+    /// The operations of statements on rows, which name no key.
+    pub statements: Vec<Range<u64>>,
 }
 
 impl Focus {
     pub fn has_key(&self, key: KeyId) -> bool {
         self.keys.contains(&key)
+    }
+
+    pub fn has_statement(&self, id: OperationId) -> bool {
+        self.statements.iter().any(|ids| ids.contains(&id.trunk().in_attempt(0).0))
     }
 
     pub fn has_operation(&self, id: OperationId) -> bool {

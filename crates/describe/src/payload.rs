@@ -185,12 +185,19 @@ impl Reading<'_> {
         );
         let writes = payload.values.iter().filter(|_| is_copy).map(|value| value.write);
         let mut operations = payload.operation.into_iter().chain(writes);
-        self.watch.focus.has_key(payload.key)
-            && (self.watch.focus.operations.is_none()
-                || operations.any(|id| self.watch.focus.has_operation(id.trunk())))
+        payload.operation.is_some_and(|id| self.watch.focus.has_statement(id))
+            || self.watch.focus.has_key(payload.key)
+                && (self.watch.focus.operations.is_none()
+                    || operations.any(|id| self.watch.focus.has_operation(id.trunk())))
     }
 
     pub fn request(self, request: &Request) -> Option<RowPayload> {
+        if self.watch.focus.has_statement(request.id) {
+            let (purpose, operation) = (Purpose::Request(request.kind), Some(request.id));
+            return Some(RowPayload { purpose, key: 0, operation, values: Vec::new(), ballot: None });
+        } else if matches!(request.kind, OperationKind::Query | OperationKind::Execute) {
+            return None;
+        }
         let key = (self.client_key)(request.key).filter(|key| self.watch.focus.has_key(*key))?;
         let values = Value::of_request(request, self.watch.is_tally).into_iter().collect();
         Some(RowPayload {
@@ -239,6 +246,12 @@ impl Reading<'_> {
         let value =
             |(value, number)| Value::of(&Versioned { value, version: 1, number }, self.watch.is_tally);
         Some(RowPayload { values: rows.filter_map(value).collect(), ..self.response(from, response)? })
+    }
+
+    /// Describes the result of a statement. Its one value is the number of rows that a query has returned.
+    pub fn result(self, from: NodeId, response: &Response, rows: Option<usize>) -> Option<RowPayload> {
+        let count = rows.map(|rows| Value { number: Some(rows as Number), ..Value::default() });
+        Some(RowPayload { values: Vec::from_iter(count), ..self.response(from, response)? })
     }
 
     /// Returns the payload to display for a reply, identified by the request handle that its receiver `to`

@@ -153,6 +153,8 @@ pub enum Report {
         is_applied: bool,
     },
     Summing(Summing),
+    /// The node has left a [note](crate::Context::note).
+    Noted,
 }
 
 /// A progress report of a worker that aggregates events into sums.

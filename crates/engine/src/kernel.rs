@@ -48,6 +48,8 @@ pub struct Kernel<P: Process> {
     /// The latest event's reports for tracking writes, such as that a node stored one or became leader; empty
     /// unless collection is enabled.
     pub reports: Vec<(NodeId, Report)>,
+    /// The latest event's [notes](crate::Context::note).
+    pub notes: Vec<(NodeId, std::rc::Rc<dyn std::any::Any>)>,
     pub collects_reports: bool,
     /// Whether nodes should also report each individual write that they hold in a log or buffer.
     pub follows_writes: bool,

@@ -348,6 +348,18 @@ impl<'a, P: Process> Context<'a, P> {
         self.kernel.record_report(self.id, report);
     }
 
+    /// Leaves a note for observers. It is like a [report](Self::report), for data that has no fixed size.
+    pub fn note(&mut self, note: impl std::any::Any) {
+        if self.kernel.collects_reports {
+            // The notes of an earlier event stay until now, so that events without any cost nothing.
+            if !self.kernel.reports.iter().any(|(_, report)| *report == Report::Noted) {
+                self.kernel.notes.clear();
+                self.report(Report::Noted);
+            }
+            self.kernel.notes.push((self.id, std::rc::Rc::new(note)));
+        }
+    }
+
     /// Returns whether an observer tracks individual writes. If not, a role can skip building reports about
     /// them.
     #[inline]

@@ -89,6 +89,7 @@ impl<P: Process> World<P> {
             next_fault: 0,
             outputs: Vec::new(),
             reports: Vec::new(),
+            notes: Vec::new(),
             collects_reports: false,
             follows_writes: false,
             events: 0,

@@ -106,6 +106,12 @@ pub enum Fix {
     ClientTimestamps,
     /// Makes the new nodes of a ring stream their ranges before they serve reads.
     Bootstrap,
+    /// Adds the `UNIQUE` or `CHECK` constraint that a rule amounts to.
+    Constraint,
+    /// Puts the statements of each request between `BEGIN` and `COMMIT`.
+    OneTransaction,
+    /// Does so too, and locks the rows that the request reads before it writes.
+    LockReads,
 }
 
 use Fix::*;
@@ -151,7 +157,10 @@ impl Fix {
             Asynchronous | SmallQuorum => is_of_data,
             ReadReplicas | ServeStale | SloppyQuorum | Siblings => is_of_freshness,
             RetryWrites => {
-                is_of_freshness || promise.is_about_transactions() || promise == Promise::EveryViewCountedOnce
+                is_of_freshness
+                    || promise.is_about_transactions()
+                    || matches!(promise, Promise::NoRows { .. })
+                    || promise == Promise::EveryViewCountedOnce
             }
             _ => false,
         }
@@ -254,6 +263,9 @@ impl Fix {
             CallLater => text!("fix.call-later").to_string(),
             Gateway => text!("fix.gateway").to_string(),
             Indexes => text!("fix.indexes").to_string(),
+            Constraint => text!("fix.constraint").to_string(),
+            OneTransaction => text!("fix.one-transaction").to_string(),
+            LockReads => text!("fix.lock-reads").to_string(),
         }
     }
 }

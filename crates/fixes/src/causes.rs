@@ -7,6 +7,7 @@
 use crate::Change;
 use crate::Fix::{self, *};
 use crate::settings::is_behind_service;
+use crate::statements::SqlChange;
 use faultline_cluster::causes::{Cause, Effect, Mechanism, WrongData};
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::NodeId;
@@ -115,31 +116,55 @@ pub fn against_promise(run: &ClusterRun, promise: Promise, parts: &[usize]) -> V
         | Promise::NeverNegative
         | Promise::TotalUnchanged => &[Serializable, TwoPhase, NoWriteRetries, SyncReplica],
         Promise::EachEffectOnce => &[IdempotencyKeys, NoWriteRetries, TwoPhase, Outbox],
+        Promise::NoRows { .. } => &[
+            Constraint,
+            LockReads,
+            OneTransaction,
+            Serializable,
+            TwoPhase,
+            NoWriteRetries,
+            SyncReplica,
+            SyncDisk,
+        ],
         Promise::StoresAgree => &[Outbox, CaptureChanges, KeepOrder],
         _ => &[SyncDisk, Persistence, AcksAll, MajorityLog, EffectivelyOnce, SyncReplica],
     };
     let design = &run.blueprint().design;
+    // A race breaks a rule without any fault.
+    let raced = design.parts_of(Kind::Database).filter(|_| matches!(promise, Promise::NoRows { .. }));
+    let parts = Vec::from_iter(parts.iter().copied().chain(raced));
     let parts = Vec::from_iter(parts.iter().flat_map(|part| write_path(design, *part)));
     // A scan is slow without any fault, so no cause points to its database.
     let scanned = design.parts_of(Kind::Database).filter(|_| matches!(promise, Promise::P99Below { .. }));
     let generic = fixes.iter().flat_map(|fix| parts.iter().map(|part| (*fix, *part)));
-    applicable(run, scanned.map(|part| (Indexes, part)).chain(generic))
+    let changes = scanned.map(|part| (Indexes, part)).chain(generic).map(|(fix, part)| {
+        let sql = match (promise, run.database()) {
+            (Promise::NoRows { query }, Some(database)) => SqlChange::of(fix, database, query),
+            _ => SqlChange::default(),
+        };
+        (fix, part, sql)
+    });
+    applicable_with_sql(run, changes)
 }
 
 /// Turns pairs of fix and part into changes, keeping those that suit the workload and give a new, distinct
 /// design.
 fn applicable(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize)>) -> Vec<Change> {
+    applicable_with_sql(run, all.map(|(fix, part)| (fix, part, SqlChange::default())))
+}
+
+fn applicable_with_sql(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize, SqlChange)>) -> Vec<Change> {
     let (design, timeout_ms) = (&run.blueprint().design, run.request_timeout().as_ms_f64());
     let (mut changes, mut results) = (Vec::new(), Vec::new());
-    let suits_workload = |(fix, part): &(Fix, usize)| match fix {
+    let suits_workload = |(fix, part, _): &(Fix, usize, SqlChange)| match fix {
         ReadReplicas => run.recorder().has_reads,
         // A service issues conditional writes only as a step of a multi-step request.
         CompareAndSet => run.blueprint().traffic.has_requests() || !is_behind_service(design, *part),
         _ => true,
     };
-    for (fix, part) in all.filter(suits_workload) {
+    for (fix, part, sql) in all.filter(suits_workload) {
         let indexes = if fix == Indexes { missing_indexes(run, part) } else { Vec::new() };
-        let change = Change { indexes, ..Change::new(fix, &design.parts[part].key) };
+        let change = Change { indexes, sql, ..Change::new(fix, &design.parts[part].key) };
         if let Some(result) = change.applied_to(design, timeout_ms).filter(|result| !results.contains(result))
         {
             changes.push(change);
@@ -151,6 +176,14 @@ fn applicable(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize)>) -> Vec<
 
 /// Returns the indexes, each as `table (columns)`, that the workload's named requests need but the store `part` lacks.
 fn missing_indexes(run: &ClusterRun, part: usize) -> Vec<String> {
+    if let Some(database) = run.database() {
+        let trials = (0..database.source().requests.len())
+            .filter_map(|request| database.trial(request, &[0..=u32::MAX]).ok());
+        let cures = trials
+            .flat_map(|trial| trial.scans)
+            .filter_map(|scan| Some(format!("{} ({})", scan.table, scan.cure?.1.join(", "))));
+        return Vec::from_iter(std::collections::BTreeSet::from_iter(cures));
+    }
     let Some(catalog) = run.catalog() else { return Vec::new() };
     let plans = catalog.named_plans().map(|(.., plan)| plan);
     let all =

@@ -9,6 +9,7 @@ mod catalogue;
 mod causes;
 mod retarget;
 mod settings;
+mod statements;
 mod structure;
 
 pub use catalogue::Fix;
@@ -30,11 +31,14 @@ pub struct Change {
     /// For [`Fix::Indexes`], each index as `table (columns)`. They follow from the workload, not from the design.
     #[serde(default)]
     indexes: Vec<String>,
+    /// What a fix of a broken rule changes in the database's SQL.
+    #[serde(default)]
+    sql: statements::SqlChange,
 }
 
 impl Change {
     pub fn new(fix: Fix, part: &str) -> Change {
-        Change { fix, part: part.to_string(), times: 1, indexes: Vec::new() }
+        Change { fix, part: part.to_string(), times: 1, indexes: Vec::new(), sql: Default::default() }
     }
 
     /// Applies the change to a copy of `design`. The result is not validated. Returns `None` if the design
@@ -46,6 +50,7 @@ impl Change {
             let context = settings::Context { design, part, timeout_ms };
             (0..self.times).for_each(|_| settings::edit(self.fix, &mut section, &context));
             self.indexes.iter().for_each(|index| settings::add_index(&mut section, index));
+            self.sql.apply(&mut section);
             (section != design.drawn().parts[&self.part]).then(|| {
                 let mut drawn = design.drawn().clone();
                 drawn.parts.insert(self.part.clone(), section);
@@ -78,6 +83,12 @@ impl Change {
 
     /// Returns the change's human-readable title. `changed` is the design with the change applied.
     pub fn title(&self, changed: &Design) -> String {
+        if let Some(statement) = &self.sql.constraint {
+            return faultline_texts::text!(
+                "fix.this-constraint",
+                statement = statement.trim_end_matches(';')
+            );
+        }
         if !self.indexes.is_empty() {
             let (count, indexes) = (self.indexes.len(), self.indexes.join(faultline_texts::separator()));
             return faultline_texts::text!("fix.these-indexes", count, indexes);

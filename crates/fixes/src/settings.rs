@@ -62,7 +62,11 @@ pub(crate) fn is_behind_service(design: &Design, part: usize) -> bool {
 /// Appends a `CREATE INDEX` statement for `index`, given as `table (columns)`, to a database's schema. Does nothing if
 /// the statement is already there, or the part is not a database.
 pub(crate) fn add_index(section: &mut PartSection, index: &str) {
-    let (PartSection::Database(sql), statement) = (section, format!("CREATE INDEX ON {index};")) else {
+    // MySQL needs a name.
+    let words = index.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
+    let name = Vec::from_iter(words).join("_");
+    let (PartSection::Database(sql), statement) = (section, format!("CREATE INDEX {name}_index ON {index};"))
+    else {
         return;
     };
     if !sql.tables.contains(&statement) {

@@ -402,7 +402,7 @@ faultline_engine::trait_alias! {
     /// A process type that can host the roles of this crate.
     pub trait FrontHost = LogHost + Process<
         Message: From<FrontMessage> + From<FeedMessage> + From<Request> + From<Heartbeat>
-            + From<Response> + From<Selected> + From<Steps> + From<Stepped>,
+            + From<Response> + From<Selected> + From<Steps> + From<Stepped> + From<faultline_workload::statement::Statement>,
         Timer: From<FrontTimer>,
         Token: From<FrontToken>,
         Output: From<FrontEvent>,

@@ -185,6 +185,9 @@ fn promised(promise: Promise, found: &Value) -> Option<Probe> {
         Promise::NeverNegative => {
             whether(text!("follow-up.negative"), text!("follow-up.negative-found", count))
         }
+        Promise::NoRows { query } => {
+            whether(text!("follow-up.no-rows"), text!("follow-up.no-rows-found", count, query))
+        }
         Promise::EachEffectOnce => whether(text!("follow-up.once"), text!("follow-up.once-found", count)),
         Promise::NoAcknowledgedWriteLost => {
             whether(text!("follow-up.lost"), text!("promise.found.lost", count))

@@ -17,6 +17,8 @@ pub fn describe(cause: Cause) -> &'static str {
         Cause::LeaseLost => text!("said.cause.lease_lost"),
         Cause::RowLocked => text!("said.cause.row_locked"),
         Cause::DeadlinePassed => text!("said.cause.deadline_passed"),
+        Cause::ConstraintViolated => text!("said.cause.constraint_violated"),
+        Cause::StatementFailed => text!("said.cause.statement_failed"),
         Cause::CircuitOpen => text!("said.cause.circuit_open"),
         Cause::PoolTimedOut => text!("said.cause.pool_timed_out"),
         Cause::BufferGivenUp => text!("said.cause.buffer_given_up"),

@@ -147,7 +147,10 @@ impl DescribeMessage for Message {
             Message::Stepped(stepped) => {
                 stepped.0.iter().find_map(|response| reading.response(from, response))
             }
-            Message::Answered(answered) => reading.response(from, &answered.response),
+            Message::Statement(statement) => reading.request(&statement.request),
+            Message::Answered(answered) => {
+                reading.result(from, &answered.response, answered.answer.rows_returned())
+            }
             Message::Got(got) => {
                 let values = got.siblings.iter().filter_map(|sibling| Value::of(sibling, false)).collect();
                 Some(RowPayload { values, ..reading.response(from, &got.response)? })
@@ -166,11 +169,7 @@ impl DescribeMessage for Message {
                 let refused = reading.read(&**refused, ends.reversed())?;
                 Some(RowPayload { purpose: Purpose::ConnectionRefused, ..refused.without_values() })
             }
-            Message::Statement(_)
-            | Message::Topology(_)
-            | Message::Heartbeat(_)
-            | Message::Service(_)
-            | Message::Reset => None,
+            Message::Topology(_) | Message::Heartbeat(_) | Message::Service(_) | Message::Reset => None,
         }
     }
 

@@ -8,11 +8,14 @@ use faultline_engine::{NodeId, World};
 use faultline_ring::ring_node::RingNode;
 use faultline_ring::row::Row;
 use faultline_ring::view::View;
+use faultline_rows::store::Store;
 use faultline_sql::config_service::ConfigService;
 use faultline_sql::mysql::MySql;
 use faultline_sql::record::MySqlDisk;
+use faultline_sql::shard_map::KeyRange;
 use faultline_sql::shard_map::{ShardEntry, ShardMap};
 use faultline_workload::operation::{Cell, KeyId};
+use std::ops::RangeInclusive;
 
 /// The nodes of one component of a design, such as a database or a cache.
 pub struct Part<'w> {
@@ -113,6 +116,31 @@ impl<'w> Part<'w> {
         shards
             .map(|shard| shard.nodes.iter().filter_map(disk).max_by_key(|disk| disk.position().sequence))
             .collect()
+    }
+
+    /// Returns the committed rows of each shard's primary, with the keyspace IDs that the shard owns. Returns `None` while
+    /// they are no consistent state: a primary is missing, a transaction has not ended, or a range is changing hands.
+    pub fn settled_tables(&self) -> Option<Vec<(RangeInclusive<u32>, &'w Store)>> {
+        let (map, leaders) = (self.shard_map()?, self.leaders());
+        let serving = map.shards.iter().enumerate().filter_map(|(shard, entry)| Some((shard, entry.range?)));
+        let of_shard = |(shard, range): (usize, KeyRange)| {
+            let leader = (*leaders.get(shard)?).filter(|leader| !self.world.body(*leader).is_down())?;
+            let server = self.world.process(leader).as_mysql()?;
+            let is_settled =
+                server.is_primary() && server.range() == Some(range) && server.prepared().is_empty();
+            (is_settled && server.pending().next().is_none()).then(|| (range.points(), server.store()))
+        };
+        serving.map(of_shard).collect()
+    }
+
+    /// Returns whether a running service or query proxy of the part is in the middle of a request.
+    pub fn has_open_requests(&self) -> bool {
+        let running = self.nodes.clone().into_iter().filter(|node| !self.world.body(*node).is_down());
+        running.into_iter().any(|node| match self.world.process(node) {
+            Role::Service(service) => service.in_flight() > 0,
+            Role::QueryProxy(proxy) => proxy.has_open_transactions(),
+            _ => false,
+        })
     }
 
     /// Returns a function that reads the component's rows, or `None` if it is not a store. A store that is

@@ -267,7 +267,19 @@ fn copied_column(
     (!copies.is_empty()).then(|| {
         (
             changed(schema, by.table, (CureKind::CopiedColumn, title), |schema| {
-                schema.tables[by.table].columns.extend(copies)
+                // A write to the source has to find its copies.
+                let table = &mut schema.tables[by.table];
+                let serves = |key: &Vec<usize>| key.first() == Some(&by.column);
+                if !serves(&table.primary_key) && !table.indexes.iter().any(|index| serves(&index.columns)) {
+                    let name = format!("{}_by_{}", table.name, table.columns[by.column].name);
+                    table.indexes.push(Index {
+                        name,
+                        columns: vec![by.column],
+                        is_unique: false,
+                        is_global: false,
+                    });
+                }
+                table.columns.extend(copies)
             }),
             select,
         )

@@ -18,7 +18,6 @@ pub use declarations::{DEFAULT_ROWS, Declared, Skipped, StoreText, read_stores, 
 pub use planner::{plan_literally, plan_request};
 pub use syntax::sizes::read_size;
 pub use syntax::tokens::TEXT_BYTES_MAX;
-pub use syntax::{StatementOutline, outline};
 
 use faultline_texts_core::text;
 use std::fmt;

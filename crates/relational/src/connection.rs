@@ -46,13 +46,13 @@ pub enum Next {
 }
 
 #[derive(Clone, Copy, Debug, Default)]
-struct Modes {
-    isolation: Option<Isolation>,
-    is_read_only: Option<bool>,
+pub(crate) struct Modes {
+    pub isolation: Option<Isolation>,
+    pub is_read_only: Option<bool>,
 }
 
 impl Modes {
-    fn of(modes: &[ast::TransactionMode]) -> Result<Modes> {
+    pub fn of(modes: &[ast::TransactionMode]) -> Result<Modes> {
         let mut own = Modes::default();
         for mode in modes {
             match mode {

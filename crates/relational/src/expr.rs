@@ -30,6 +30,8 @@ pub struct Expr {
 pub enum Op {
     Constant(Value),
     Column(Source, usize),
+    /// A parameter without a value. A plan that has one is only looked at, and never run.
+    Parameter(usize),
     And,
     Or,
     Not,

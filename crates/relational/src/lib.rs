@@ -8,12 +8,16 @@
 //! What it sends is a [program](faultline_rows::program::Program), which a server or a proxy binds to its own
 //! `schema`. The crate simulates nothing: locks, versions and messages are behind the traits of `faultline_rows`.
 //!
+//! [`open`] makes the database of a scenario: it runs the statements that create the tables, generates their rows, and
+//! prepares the statements of requests.
+//!
 //! **To add a function**, add a row to one of the tables in `functions/`.
 
 mod arithmetic;
 mod bind;
 mod cast;
 mod connection;
+mod dataset;
 mod datetime;
 mod ddl;
 mod describe;
@@ -30,7 +34,7 @@ mod schema;
 mod types;
 
 pub use connection::{Connection, Next, Refusal, Reply, Step};
-pub use parse::STATEMENT_BYTES_MAX;
+pub use dataset::open;
 pub use program::observer;
 
 /// The server whose SQL is spoken.

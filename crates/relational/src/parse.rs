@@ -2,14 +2,13 @@
 
 use crate::Dialect;
 use crate::error::{Result, fail, unsupported};
+use faultline_rows::splitter::STATEMENT_BYTES_MAX;
 use sqlparser::ast;
 use sqlparser::dialect::{MySqlDialect, PostgreSqlDialect};
 use sqlparser::keywords::Keyword;
 use sqlparser::parser::{Parser, ParserError};
 use sqlparser::tokenizer::{Token, TokenWithSpan, Tokenizer};
 
-/// The size of the longest statement, in bytes.
-pub const STATEMENT_BYTES_MAX: usize = 4 << 20;
 /// The deepest nesting of parentheses, subqueries and operators that the parser follows.
 const NESTING_MAX: usize = 48;
 /// Most operators in a chain such as `a OR b OR …`. The parser reads a chain in a loop, but its tree is as deep as
@@ -29,6 +28,8 @@ pub struct Extensions {
     pub shard_key: Option<Vec<ast::Ident>>,
     /// `CREATE REFERENCE TABLE`.
     pub is_reference: bool,
+    /// `CREATE [UNIQUE] GLOBAL INDEX`.
+    pub is_global: bool,
     /// `FOR NO KEY UPDATE` or `FOR KEY SHARE`, which the parser gets as `FOR UPDATE` and `FOR SHARE`.
     pub has_weaker_lock: bool,
     /// Whether the statement names `nextval` or `setval`, so that even a query needs a primary.
@@ -37,21 +38,33 @@ pub struct Extensions {
     pub is_for_session: bool,
 }
 
-pub fn parse(text: &str, dialect: Dialect) -> Result<Parsed> {
+impl Dialect {
+    fn grammar(self) -> &'static dyn sqlparser::dialect::Dialect {
+        if self.is_mysql() { &MySqlDialect {} } else { &PostgreSqlDialect {} }
+    }
+}
+
+/// Returns the tokens of a text, with its white space and its comments.
+pub fn tokenize(text: &str, dialect: Dialect) -> Result<Vec<TokenWithSpan>> {
     if text.len() > STATEMENT_BYTES_MAX {
         fail!(LIMIT, "a statement can have at most {STATEMENT_BYTES_MAX} bytes; this one has {}", text.len());
     }
-    let grammar: &dyn sqlparser::dialect::Dialect =
-        if dialect.is_mysql() { &MySqlDialect {} } else { &PostgreSqlDialect {} };
-    let mut tokens = Tokenizer::new(grammar, text)
+    Tokenizer::new(dialect.grammar(), text)
         .tokenize_with_location()
-        .or_else(|error| fail!(SYNTAX, "syntax error: {error}"))?;
+        .or_else(|error| fail!(SYNTAX, "syntax error: {error}"))
+}
+
+pub fn parse(text: &str, dialect: Dialect) -> Result<Parsed> {
+    parse_tokens(tokenize(text, dialect)?, dialect)
+}
+
+pub fn parse_tokens(mut tokens: Vec<TokenWithSpan>, dialect: Dialect) -> Result<Parsed> {
     tokens.retain(|token| !matches!(token.token, Token::Whitespace(_)));
     check_depth(&tokens)?;
     refuse_programs(&tokens)?;
     let extensions = take_extensions(&mut tokens)?;
     let mut parser =
-        Parser::new(grammar).with_recursion_limit(NESTING_MAX).with_tokens_with_locations(tokens);
+        Parser::new(dialect.grammar()).with_recursion_limit(NESTING_MAX).with_tokens_with_locations(tokens);
     match parser.parse_statements().map(<[_; 1]>::try_from) {
         Ok(Ok([statement])) => Ok(Parsed { statement, extensions }),
         Ok(Err(all)) => fail!(SYNTAX, "expected one statement, and found {}", all.len()),
@@ -96,7 +109,7 @@ fn check_depth(tokens: &[TokenWithSpan]) -> Result<()> {
     Ok(())
 }
 
-fn is_word(token: &TokenWithSpan, wanted: &str) -> bool {
+pub fn is_word(token: &TokenWithSpan, wanted: &str) -> bool {
     matches!(&token.token, Token::Word(word) if word.quote_style.is_none() && word.value.eq_ignore_ascii_case(wanted))
 }
 
@@ -120,7 +133,6 @@ fn refuse_programs(tokens: &[TokenWithSpan]) -> Result<()> {
     {
         Some((_, "PROCEDURE" | "FUNCTION")) => unsupported("a stored procedure or function"),
         Some((_, "TRIGGER")) => unsupported("a trigger"),
-        Some((_, "INDEX")) if find(head, &["GLOBAL", "INDEX"]).is_some() => unsupported("a global index"),
         _ if starts("CALL") || starts("DO") => unsupported("a stored procedure"),
         _ => Ok(()),
     }
@@ -133,6 +145,12 @@ fn take_extensions(tokens: &mut Vec<TokenWithSpan>) -> Result<Extensions> {
     if find(tokens, &["CREATE", "REFERENCE", "TABLE"]) == Some(0) {
         extensions.is_reference = true;
         tokens.remove(1);
+    }
+    if let Some(place @ (1 | 2)) =
+        find(tokens, &["GLOBAL", "INDEX"]).filter(|_| is_word(&tokens[0], "CREATE"))
+    {
+        extensions.is_global = true;
+        tokens.remove(place);
     }
     if let Some(start) =
         find(tokens, &["SHARD", "KEY"]).filter(|start| *start > 0 && tokens[start - 1].token == Token::Comma)

@@ -5,13 +5,16 @@ use crate::error::{Result, fail};
 use crate::execute::{Backend, Executor};
 use crate::expr::Expr;
 use crate::parse::{Parsed, parse};
+use crate::plan::Query;
 use crate::schema::Schema;
 use crate::{Dialect, ddl, describe};
 use faultline_rows::answer::{Output, SqlError};
 use faultline_rows::program::{Program, Scope, Session, Shards, Stop};
 use faultline_rows::storage::Storage;
 use sqlparser::ast;
+use std::cell::RefCell;
 use std::fmt;
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 pub struct Statement {
@@ -19,6 +22,16 @@ pub struct Statement {
     pub parsed: Rc<Parsed>,
     /// A hash of its text.
     digest: u64,
+    arguments: Vec<Expr>,
+    /// A proxy runs a statement again after each round of calls, and plans a query only once.
+    planned: RefCell<Option<Rc<Planned>>>,
+}
+
+/// A query's plan for one schema and one set of shards.
+struct Planned {
+    schema: Rc<Schema>,
+    shards: Vec<RangeInclusive<u32>>,
+    query: Query,
 }
 
 impl fmt::Debug for Statement {
@@ -40,7 +53,24 @@ impl Statement {
             dialect,
             parsed: Rc::new(parse(text, dialect)?),
             digest: fastmurmur3::murmur3_x64_128(text.as_bytes(), 0) as u64,
+            arguments: Vec::new(),
+            planned: RefCell::default(),
         })
+    }
+
+    /// Creates a statement that a number identifies in place of its text.
+    pub fn numbered(parsed: Parsed, digest: u64, dialect: Dialect) -> Statement {
+        Statement {
+            dialect,
+            parsed: Rc::new(parsed),
+            digest,
+            arguments: Vec::new(),
+            planned: RefCell::default(),
+        }
+    }
+
+    pub fn prepared(parsed: Rc<Parsed>, arguments: Vec<Expr>, dialect: Dialect) -> Statement {
+        Statement { dialect, parsed, digest: 0, arguments, planned: RefCell::default() }
     }
 
     fn is_schema_change(&self) -> bool {
@@ -54,9 +84,10 @@ impl Statement {
         Ok(())
     }
 
-    fn bound(&self, schema: &Schema) -> Result<Bound> {
+    pub fn bound(&self, schema: &Schema) -> Result<Bound> {
         let mut binder = Binder::new(schema, self.dialect);
         binder.has_weaker_lock = self.parsed.extensions.has_weaker_lock;
+        binder.arguments = Some(&self.arguments);
         binder.statement(&self.parsed.statement)
     }
 
@@ -91,7 +122,7 @@ impl Statement {
         executor.statement(Bound { writes: Vec::new(), main: Main::Modify(Box::new(modify)), tables })
     }
 
-    fn run_with(&self, session: &Session, executor: &mut Executor, fills: bool) -> Result<Output> {
+    pub fn run_with(&self, session: &Session, executor: &mut Executor, fills: bool) -> Result<Output> {
         self.check_writable(session)?;
         let schema = Rc::clone(&executor.schema);
         match &self.parsed.statement {
@@ -104,7 +135,25 @@ impl Statement {
                     Ok(output)
                 }
             }
-            _ => executor.statement(self.bound(&schema)?),
+            _ => {
+                let Some(shards) = executor.planner().shards else {
+                    return executor.statement(self.bound(&schema)?);
+                };
+                let is_valid = |own: &Rc<Planned>| Rc::ptr_eq(&own.schema, &schema) && own.shards == shards;
+                let known = self.planned.borrow().clone().filter(is_valid);
+                let planned = match known {
+                    Some(planned) => planned,
+                    None => match self.bound(&schema)? {
+                        Bound { main: Main::Query(mut query), writes, .. } if writes.is_empty() => {
+                            executor.planner().optimize(&mut query.plan);
+                            Rc::new(Planned { schema, shards: shards.to_vec(), query })
+                        }
+                        bound => return executor.statement(bound),
+                    },
+                };
+                self.planned.replace(Some(Rc::clone(&planned)));
+                executor.query(&planned.query)
+            }
         }
     }
 
@@ -154,7 +203,8 @@ impl Program for Statement {
     fn run(&self, session: &Session, storage: &mut dyn Storage) -> std::result::Result<Output, Stop> {
         let mut executor =
             Executor::new(self.dialect, Schema::of(storage.schema()), session, Backend::Storage(storage));
-        self.run_with(session, &mut executor, true).map_err(|error| error.into_stop(self.dialect))
+        let result = self.run_with(session, &mut executor, true);
+        executor.finish_with(result)
     }
 
     fn coordinate(

@@ -6,7 +6,7 @@ use crate::expr::{Expr, OWN_ROW, Op};
 use crate::types::{Enumeration, Type};
 use faultline_rows::key::{self, IndexId, Key, Order};
 use faultline_rows::program;
-use faultline_rows::value::{Collation, Value};
+use faultline_rows::value::{Collation, Row, Value};
 use sqlparser::ast;
 use std::any::Any;
 use std::rc::Rc;
@@ -38,6 +38,18 @@ pub struct Table {
     pub checks: Vec<Check>,
     pub foreign_keys: Vec<ForeignKey>,
     pub placement: Placement,
+    /// Whether it holds the entries of a global index.
+    pub is_index: bool,
+    /// `None` if the table has all the rows that it was declared with.
+    pub scale: Option<Rc<Scale>>,
+}
+
+/// How many times larger a declared table is than its generated rows.
+#[derive(Debug)]
+pub struct Scale {
+    pub rows: f64,
+    /// The same for each column's number of distinct values.
+    pub values: Vec<f64>,
 }
 
 /// Which shard has a row.
@@ -84,6 +96,8 @@ pub struct Index {
     /// The conditions of a partial index.
     pub conditions: Vec<Expr>,
     pub serves: Serves,
+    /// For a global index, the table of its entries. The index itself is an ordinary one on each shard.
+    pub entries: Option<IndexId>,
 }
 
 /// The searches that an index can serve.
@@ -210,6 +224,11 @@ impl Index {
         self.parts.iter().map(IndexPart::column).collect()
     }
 
+    /// Returns the columns in which a row needs values to have an entry in a global index.
+    pub fn required(&self) -> impl Iterator<Item = usize> {
+        self.parts[..if self.is_unique { self.parts.len() } else { 1 }].iter().filter_map(IndexPart::column)
+    }
+
     /// Returns the bytes with which the keys of all entries with these first values begin.
     pub fn prefix<'v>(&self, values: impl IntoIterator<Item = &'v Value>) -> Vec<u8> {
         let mut bytes = self.id.prefix();
@@ -273,6 +292,28 @@ impl Table {
         let key = self.shard_key();
         (!key.is_empty())
             .then(|| point(key.iter().map(|column| (&row[*column], self.columns[*column].ty.collation()))))
+    }
+
+    /// Returns each global index with the table of its entries.
+    pub fn global_indexes(&self) -> impl Iterator<Item = (&Index, IndexId)> {
+        self.indexes.iter().filter_map(|index| Some((index, index.entries?)))
+    }
+
+    /// Returns the columns of a global index's entries: its own, and then those that find the row.
+    pub fn entry_columns(&self, index: &Index) -> Vec<usize> {
+        let mut columns = Vec::new();
+        for column in
+            index.parts.iter().filter_map(IndexPart::column).chain(self.shard_key()).chain(self.primary_key())
+        {
+            columns.extend((!columns.contains(&column)).then_some(column));
+        }
+        columns
+    }
+
+    /// Returns a row's entry in a global index, unless it has `NULL` in one of the [required](Index::required) columns.
+    pub fn entry_of(&self, index: &Index, row: &[Value]) -> Option<Row> {
+        let entry = Row::from_iter(self.entry_columns(index).into_iter().map(|column| row[column].clone()));
+        (!index.required().any(|column| row[column].is_null())).then_some(entry)
     }
 
     /// Returns the expressions of the table itself.

@@ -142,7 +142,14 @@ pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged
 
 /// Describes the results of queries whose age no checker knows: totals, long results and reference tables.
 pub(crate) fn unjudged_results(run: &ClusterRun) -> Option<Unjudged> {
-    let count = run.catalog().map(|_| run.recorder().unchecked).filter(|count| *count > 0)?;
+    let count = Some(run.recorder().unchecked).filter(|count| *count > 0)?;
+    if run.database().is_some() {
+        return Some(Unjudged::because(text!(
+            "rule.unchecked-results",
+            count = faultline_measure::written::whole(count)
+        )));
+    }
+    run.catalog()?;
     Some(Unjudged::because(text!(
         "promise.unjudged.results",
         count = faultline_measure::written::whole(count)

@@ -35,6 +35,7 @@ pub mod questions;
 mod recovery;
 pub mod requests;
 pub mod root_causes;
+pub mod rules;
 pub mod run_report;
 pub mod script;
 pub mod sentence;

@@ -14,6 +14,7 @@
 //! | `stores-agree` | every row that two parts are to have |
 //! | `serializable`, `snapshot-isolation`, `never-negative` | every transaction, and every request of several steps |
 //! | `total-unchanged` | every row of a kind of data that keeps its total |
+//! | `no-rows` | every committed row of the tables that its query reads |
 //!
 //! A promise is broken if a covered operation breaks it. Otherwise it is undecided if some covered operations were not judged
 //! (`coverage.rs`, and the limits of checkers), and kept if all were. A promise that covers no operation of a run is kept, and
@@ -41,6 +42,7 @@ use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
 use faultline_quantity::Unit;
+use faultline_scenario::database::store_with_tables;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
@@ -109,6 +111,9 @@ fn misfit_under(
         | Promise::Available { .. }
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. } => None,
+        Promise::NoRows { .. } => {
+            store_with_tables(design).is_none().then(|| NoChecker(text!("rule.no-tables")))
+        }
         Promise::EveryViewCountedOnce if !design.counts_events() && design.aggregators().next().is_some() => {
             Some(NoChecker(text!("promise.misfit.no-sum-store")))
         }
@@ -190,6 +195,9 @@ pub(crate) fn checked(
 /// report their own limits.
 fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Option<Unjudged> {
     match promise {
+        Promise::NoAcknowledgedWriteLost | Promise::NeverOlderThan { .. } if run.has_unfollowed_rows() => {
+            Some(Unjudged::because(text!("promise.unjudged.too-long")))
+        }
         Promise::StoresAgree | Promise::EachEffectOnce
             if let Some(sums) = unjudged_sums(&run.blueprint().design) =>
         {
@@ -235,6 +243,7 @@ fn unjudged(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Optio
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. }
         | Promise::OnePrimary
+        | Promise::NoRows { .. }
         | Promise::StoresAgree => None,
     }
 }
@@ -304,6 +313,7 @@ impl PromiseStatus {
             {
                 covers_nothing(text!("promise.found.only-queries"))
             }
+            Promise::NoRows { query } => crate::rules::status(run, query),
             Promise::Linearizable => linearizable(run),
             Promise::NeverOlderThan { ms } => {
                 let age = recorder.stale_age_max.as_ms_f64();
@@ -329,6 +339,9 @@ impl PromiseStatus {
             }
             Promise::OnePrimary => {
                 counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
+            }
+            Promise::StoresAgree if let Some(query) = run.database().and_then(|own| own.index_rule()) => {
+                crate::rules::status(run, &query)
             }
             Promise::StoresAgree => match (copies(), run.diverged_rows().unwrap_or(0)) {
                 (CopiesReport { orphaned: orphaned @ 1.., .. }, _) => {
@@ -499,7 +512,7 @@ pub fn answered_percent(run: &ClusterRun) -> Option<f64> {
     (ended > 0).then(|| counts.ok as f64 * 100.0 / ended as f64)
 }
 
-fn measured(amount: f64, is_broken: bool, measurement: String) -> PromiseStatus {
+pub(crate) fn measured(amount: f64, is_broken: bool, measurement: String) -> PromiseStatus {
     PromiseStatus {
         is_broken,
         is_decided: true,
@@ -547,7 +560,13 @@ pub(crate) fn without_answers(run: &ClusterRun) -> PromiseStatus {
 /// Checks a run's rows for linearizability. If some cannot be checked, a stale read counts as a violation, and
 /// otherwise the result is inconclusive.
 fn linearizable(run: &ClusterRun) -> PromiseStatus {
-    let Linearized { violated, at, unchecked } = linearize(run);
+    // The history lacks the rows of statements whose outcome is unknown, so no order of the others proves anything.
+    let Linearized { violated, at, unchecked } = match run.recorder().counts.unknown {
+        1.. if run.database().is_some() => {
+            Linearized { violated: 0, at: None, unchecked: Some(text!("rule.unknown-rows")) }
+        }
+        _ => linearize(run),
+    };
     match (violated, unchecked, run.recorder().counts.stale_reads) {
         (0, None, _) => measured(0.0, false, text!("promise.found.order").to_string()),
         (0, Some(reason), 0) => undecided(Unjudged::because(reason)),

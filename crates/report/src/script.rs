@@ -5,6 +5,7 @@
 
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::script::{Answer, Runner, StatementResult, StepResult};
+use faultline_rows::value::Value as SqlValue;
 use faultline_scenario::script::{Action, Label, Request, Verb};
 use faultline_session::Session;
 use faultline_workload::operation::{Cause, Number, Outcome};
@@ -64,7 +65,7 @@ impl ScriptReport {
             rows.map(|key| (key, runner.cast().key(key).and_then(|key| run.final_value(key)))).collect();
         let clients = script.all_clients().into_iter();
         Some(ScriptReport {
-            answers: (0..script.steps.len()).map(|step| answer(runner, step)).collect(),
+            answers: (0..script.steps.len()).map(|step| answer(run, runner, step)).collect(),
             order: runner.order().to_vec(),
             final_rows: rows.iter().filter_map(|(key, value)| Some(((*key).clone(), (*value)?))).collect(),
             rows: rows.iter().map(|(key, value)| (key.to_string(), *value)).collect(),
@@ -87,7 +88,7 @@ impl ClientReport {
                 _ if request.client != *client || result.skipped_after.is_some() => {}
                 (Some(answer), _) if request.statement().is_some() && answer.done.outcome.is_ok() => {
                     let is_write =
-                        matches!(runner.statement_result(index), Some(StatementResult::Written { .. }));
+                        matches!(run.statement_result(runner, index), Some(StatementResult::Written { .. }));
                     *if is_write { &mut report.confirmed_writes } else { &mut report.reads } += 1;
                     report.stale_reads += u32::from(answer.is_stale);
                 }
@@ -113,14 +114,36 @@ impl ClientReport {
     }
 }
 
+/// Returns a value of SQL as JSON. Exact numbers with a fraction are text, so that they keep their digits.
+pub fn json_of(value: &SqlValue) -> Value {
+    match value {
+        SqlValue::Null => Value::Null,
+        SqlValue::Bool(truth) => json!(truth),
+        SqlValue::Int(number) => json!(number),
+        SqlValue::Double(number) if number.is_finite() => json!(number),
+        // Widening would print 0.1 as 0.10000000149011612.
+        SqlValue::Real(number) if number.is_finite() => json!(number.to_string().parse::<f64>().ok()),
+        _ => json!(value.to_string()),
+    }
+}
+
 /// Returns the answer to a script step as JSON. A step that is not a request has an empty answer.
-pub fn answer(runner: &Runner, step: usize) -> Value {
+pub fn answer(run: &ClusterRun, runner: &Runner, step: usize) -> Value {
     let StepResult { answer, blocked_until, .. } = &runner.results()[step];
     let mut fields = match (&runner.script().steps[step].action, answer) {
-        _ if let Some(StatementResult::Rows { columns, rows }) = runner.statement_result(step) => {
+        _ if let Some(StatementResult::Rows { columns, rows }) = run.statement_result(runner, step) => {
+            // MySQL's sum of integers is a decimal.
+            let cell = |value: &SqlValue| match (value, value.to_string().parse::<i64>()) {
+                (SqlValue::Decimal(_), Ok(whole)) => json!(whole),
+                _ => json_of(value),
+            };
+            let rows = Vec::from_iter(rows.iter().map(|row| Vec::from_iter(row.iter().map(cell))));
             json!({"columns": columns, "rows": rows})
         }
-        _ if let Some(StatementResult::Written { rows, copies, .. }) = runner.statement_result(step) => {
+        _ if let Some(StatementResult::Failed(message)) = run.statement_result(runner, step) => {
+            json!({"error": message})
+        }
+        _ if let Some(StatementResult::Written { rows, copies, .. }) = run.statement_result(runner, step) => {
             json!({"matched": rows, "copies": copies})
         }
         (Action::Send(request), Some(answer)) => answer_to(runner, request, answer),
@@ -185,7 +208,7 @@ pub fn unmet(session: &Session) -> Vec<Unmet> {
         for (index, step) in runner.script().steps.iter().enumerate() {
             let expected = step.expect.as_ref().map(|expect| expect.get(number).unwrap_or(expect));
             let Some(expected) = expected.and_then(Value::as_object) else { continue };
-            let mut found = answer(runner, index);
+            let mut found = answer(run, runner, index);
             if expected.contains_key("stale") {
                 found["stale"] =
                     runner.results()[index].answer.as_ref().is_some_and(|answer| answer.is_stale).into();

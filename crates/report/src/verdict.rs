@@ -50,6 +50,9 @@ pub struct Check {
     pub parts: Vec<String>,
     /// Why the check is undecided, or why it passes without a measurement.
     pub reason: Option<String>,
+    /// For a broken rule, what the requests that broke it did, each line with its time in ms.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub story: Vec<(f64, String)>,
     /// The guarantee being checked, and a description of the measurement.
     #[serde(skip)]
     measurement: Option<(Promise, String)>,
@@ -76,7 +79,8 @@ impl fmt::Display for Check {
                     is_kept = kept
                 )
             }
-        })
+        })?;
+        self.story.iter().try_for_each(|(ms, line)| write!(f, "\n{:>10.4} s  {line}", ms / 1e3))
     }
 }
 
@@ -91,6 +95,7 @@ impl Check {
             verdict,
             parts: Vec::new(),
             reason: None,
+            story: Vec::new(),
             measurement: None,
         }
     }
@@ -118,7 +123,13 @@ pub fn judge(session: &Session, clusters: &[ClusterReport]) -> Vec<Check> {
             } else {
                 Check::unmeasured(cluster, name, limit, status)
             };
-            judged.push(Check { measurement, ..check });
+            let story = match promise {
+                Promise::NoRows { query } if check.verdict == Verdict::Broken => {
+                    crate::rules::story(run, query).1
+                }
+                _ => Vec::new(),
+            };
+            judged.push(Check { story, measurement, ..check });
         }
     }
     judged

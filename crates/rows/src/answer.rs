@@ -1,7 +1,8 @@
 //! What a statement gives back.
 
-use crate::key::{IndexId, checksum, encode};
+use crate::key::{IndexId, Key, checksum, encode};
 use crate::program::Schema;
+use crate::store::Mark;
 use crate::value::{Collation, Row, bytes_of};
 use std::fmt;
 use std::rc::Rc;
@@ -31,8 +32,38 @@ pub struct Output {
     /// The id that a sequence gave to the first inserted row.
     pub generated_id: Option<i64>,
     /// The rows that now belong to another shard, each with its table. The shard has deleted them, and the proxy
-    /// inserts them there.
+    /// inserts them there. New entries of global indexes travel likewise.
     pub moved: Vec<(IndexId, Row)>,
+    /// The entries of global indexes that the proxy has to delete on other shards.
+    pub outdated: Vec<(IndexId, Row)>,
+    pub reads: Option<Box<Reads>>,
+    /// How many more rows the statement would have examined in tables of their declared size.
+    pub unsimulated_rows: u64,
+}
+
+impl Output {
+    /// Returns whether the statement has returned or written a row.
+    pub fn has_row(&self) -> bool {
+        !self.rows.is_empty() || self.affected.is_some_and(|count| count > 0)
+    }
+}
+
+/// The rows that a statement has read, for the checkers.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Reads {
+    pub rows: Vec<RowRead>,
+    /// Whether rows that are not listed can have changed the result, such as one that a range lacks.
+    pub is_partial: bool,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct RowRead {
+    /// The key of the row's mark.
+    pub key: Key,
+    /// The server fills in the rest. The mark is the default one if the row was never written.
+    pub mark: Mark,
+    pub shard: u16,
+    pub is_at_replica: bool,
 }
 
 /// What the stores did for a statement.
@@ -71,6 +102,12 @@ impl PartialEq for Answer {
 }
 
 impl Answer {
+    /// Returns the number of rows in the result, unless the statement has failed or only written.
+    pub fn rows_returned(&self) -> Option<usize> {
+        let output = self.result.as_ref().ok()?;
+        (output.affected.is_none() || !output.rows.is_empty()).then_some(output.rows.len())
+    }
+
     pub fn new(result: Result<Output, SqlError>) -> Answer {
         Answer { result, work: Work::default(), schema: None, is_outdated: false }
     }

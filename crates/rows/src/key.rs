@@ -17,6 +17,9 @@ impl IndexId {
     /// The index that holds the schema and the sequences.
     pub const SYSTEM: IndexId = IndexId(0);
 
+    /// The index that holds the [mark](crate::store::Mark) of each written row.
+    pub const MARKS: IndexId = IndexId(u32::MAX);
+
     pub fn prefix(self) -> Vec<u8> {
         self.0.to_be_bytes().to_vec()
     }
@@ -58,6 +61,17 @@ impl Key {
     /// Returns the key of a sequence.
     pub fn sequence(id: u32) -> Key {
         Key::new(&[IndexId::SYSTEM.prefix(), vec![1], id.to_be_bytes().to_vec()].concat())
+    }
+
+    /// Returns the key of this row's mark. It names the row among all shards, which can have rows with the same key.
+    pub fn mark(&self, point: Option<u32>) -> Key {
+        Key::new(&[&IndexId::MARKS.0.to_be_bytes(), self.bytes(), &point.unwrap_or(0).to_be_bytes()].concat())
+    }
+
+    /// Returns the row key and the keyspace ID of a [mark](Key::mark).
+    pub fn marked(&self) -> (Key, u32) {
+        let (row, point) = self.0[PREFIX_BYTES..].split_last_chunk().expect("a mark ends with a keyspace ID");
+        (Key::new(row), u32::from_be_bytes(*point))
     }
 
     pub fn bytes(&self) -> &[u8] {

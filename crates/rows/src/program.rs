@@ -40,6 +40,8 @@ pub struct Session {
     /// The seed of `RAND()` and `UUID()`, so that a statement that restarts computes the same values.
     pub seed: u64,
     pub last_insert_id: i64,
+    /// The id in the [marks](crate::store::Mark) of the rows that it writes. Zero if no checker follows the statement.
+    pub write_id: u64,
 }
 
 /// Why a program did not finish.

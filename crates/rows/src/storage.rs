@@ -3,7 +3,7 @@
 use crate::answer::SqlError;
 use crate::key::{IndexId, Key};
 use crate::program::{Schema, Stop};
-use crate::store::{Content, Store, Stored};
+use crate::store::{Change, Content, Store, Stored};
 use crate::value::Row;
 use std::ops::{Bound, RangeInclusive};
 use std::rc::Rc;
@@ -155,14 +155,6 @@ impl ReadOnly<'_> {
     pub fn new(store: &Store, owned: RangeInclusive<u32>) -> ReadOnly<'_> {
         ReadOnly { store, owned, rows_examined: 0 }
     }
-
-    fn row(&self, stored: &Stored) -> Option<Row> {
-        match &stored.content {
-            Content::Row(row) => Some(Rc::clone(row)),
-            Content::Pointer(key) => self.row(self.store.get(key)?),
-            Content::Counter(_) | Content::Schema(_) => None,
-        }
-    }
 }
 
 fn read_only<T>() -> Result<T, Stop> {
@@ -191,7 +183,10 @@ impl Storage for ReadOnly<'_> {
         let mut entries = self.store.range(from, to).filter(|(_, stored)| stored.is_within(&self.owned));
         let found = if cursor.is_backward { entries.next_back() } else { entries.next() };
         let Some((key, stored)) = found else { return Ok(Locked::Gone) };
-        let row = self.row(stored).expect("an index entry has its row");
+        let row = match &stored.content {
+            Content::Row(row) => Rc::clone(row),
+            _ => Rc::clone(self.store.row(key).expect("an index entry has its row")),
+        };
         cursor.position = Some(key.clone());
         self.rows_examined += 1;
         Ok(Locked::Row(row))
@@ -213,6 +208,65 @@ impl Storage for ReadOnly<'_> {
 
     fn advance(&mut self, _: u32, _: &dyn Fn(Option<i64>) -> i64) -> Result<i64, Stop> {
         read_only()
+    }
+
+    fn roll_back_to(&mut self, _: u32) {}
+}
+
+/// Rows that one caller has to itself, so that they need neither locks nor versions. A statement that fails is not undone.
+pub struct Exclusive<'s> {
+    store: &'s mut Store,
+    owned: RangeInclusive<u32>,
+    pub rows_examined: u64,
+}
+
+impl Exclusive<'_> {
+    pub fn new(store: &mut Store, owned: RangeInclusive<u32>) -> Exclusive<'_> {
+        Exclusive { store, owned, rows_examined: 0 }
+    }
+}
+
+impl Storage for Exclusive<'_> {
+    fn schema(&self) -> Option<Rc<dyn Schema>> {
+        self.store.schema()
+    }
+
+    fn owned(&self) -> RangeInclusive<u32> {
+        self.owned.clone()
+    }
+
+    fn use_table(&mut self, _: IndexId, _: bool) -> Result<(), Stop> {
+        Ok(())
+    }
+
+    fn next(&mut self, cursor: &mut Cursor) -> Result<Locked, Stop> {
+        let next = ReadOnly::new(self.store, self.owned.clone()).next(cursor)?;
+        self.rows_examined += u64::from(next != Locked::Gone);
+        Ok(next)
+    }
+
+    fn reject(&mut self, _: &Cursor) {}
+
+    fn lock(&mut self, row: &Key, _: Locking) -> Result<Locked, Stop> {
+        Ok(self.store.row(row).cloned().map_or(Locked::Gone, Locked::Row))
+    }
+
+    fn find_duplicate(&mut self, prefix: &Key, _: Strength) -> Result<Option<Row>, Stop> {
+        let mut entries =
+            self.store.range(Bound::Included(prefix), Bound::Excluded(&Key::after(prefix.bytes())));
+        Ok(entries.next().and_then(|(key, _)| self.store.row(key)).cloned())
+    }
+
+    fn write(&mut self, key: Key, stored: Option<Stored>) -> Result<(), Stop> {
+        let point = stored.as_ref().and_then(|stored| stored.point);
+        self.store.apply(&Change { key, content: stored.map(|stored| stored.content), point });
+        Ok(())
+    }
+
+    fn advance(&mut self, sequence: u32, next: &dyn Fn(Option<i64>) -> i64) -> Result<i64, Stop> {
+        let key = Key::sequence(sequence);
+        let last = next(self.store.counter(&key));
+        self.write(key, Some(Stored { content: Content::Counter(last), point: Some(0) })).map(|()| last)
     }
 
     fn roll_back_to(&mut self, _: u32) {}

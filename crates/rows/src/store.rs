@@ -1,6 +1,6 @@
 //! The ordered store of one node: its committed rows, index entries, sequences and schema.
 
-use crate::key::{Key, checksum, encode};
+use crate::key::{IndexId, Key, checksum, encode};
 use crate::program::Schema;
 use crate::value::{Collation, Row, bytes_of};
 use immutable_chunkmap::map::Map;
@@ -20,6 +20,20 @@ pub enum Content {
     /// The last number that a sequence has given out.
     Counter(i64),
     Schema(Rc<dyn Schema>),
+    Mark(Mark),
+}
+
+/// The identity of a row's last write, for the checkers. It is stored like an index entry, so it goes wherever the row
+/// goes. It outlasts a delete, and takes no space.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Mark {
+    /// The number by which observers know the row. The primary sets it when the transaction ends.
+    pub row: u32,
+    /// The id of the transaction, or of the statement outside of one.
+    pub write: u64,
+    /// The commit's position in the shard's log. Zero until then.
+    pub version: u64,
+    pub is_delete: bool,
 }
 
 impl PartialEq for Content {
@@ -29,6 +43,7 @@ impl PartialEq for Content {
             (Content::Pointer(one), Content::Pointer(other)) => one == other,
             (Content::Counter(one), Content::Counter(other)) => one == other,
             (Content::Schema(one), Content::Schema(other)) => one.version() == other.version(),
+            (Content::Mark(one), Content::Mark(other)) => one == other,
             _ => false,
         }
     }
@@ -48,6 +63,7 @@ impl Stored {
         match &self.content {
             Content::Row(row) => row.iter().for_each(|value| encode(value, Collation::Binary, &mut bytes)),
             Content::Pointer(_) => {}
+            Content::Mark(mark) => bytes.extend(mark.write.to_be_bytes()),
             Content::Counter(last) => bytes.extend(last.to_be_bytes()),
             Content::Schema(schema) => bytes.extend(schema.version().to_be_bytes()),
         }
@@ -71,11 +87,12 @@ pub struct Change {
 }
 
 /// Bytes that a store adds to each row or index entry, for its header and version.
-const HEADER_BYTES: u32 = 24;
+pub const HEADER_BYTES: u32 = 24;
 
 fn bytes(key: &Key, content: Option<&Content>) -> u32 {
     let content = match content {
         Some(Content::Row(row)) => bytes_of(row),
+        Some(Content::Mark(_)) => return 0,
         _ => key.bytes().len() as u32,
     };
     content.saturating_add(HEADER_BYTES)
@@ -84,6 +101,10 @@ fn bytes(key: &Key, content: Option<&Content>) -> u32 {
 impl Change {
     pub fn write(key: &Key, stored: &Stored) -> Change {
         Change { key: key.clone(), content: Some(stored.content.clone()), point: stored.point }
+    }
+
+    pub fn mark(&self) -> Option<Mark> {
+        if let Some(Content::Mark(mark)) = self.content { Some(mark) } else { None }
     }
 
     /// Returns the size of the change in a log or a message.
@@ -136,6 +157,40 @@ impl Store {
     /// Returns the last number of a sequence, or `None` if it has given out none.
     pub fn counter(&self, key: &Key) -> Option<i64> {
         if let Content::Counter(last) = self.get(key)?.content { Some(last) } else { None }
+    }
+
+    /// Returns a row by its key, or by that of one of its index entries.
+    pub fn row(&self, key: &Key) -> Option<&Row> {
+        match &self.get(key)?.content {
+            Content::Row(row) => Some(row),
+            Content::Pointer(key) => self.row(key),
+            _ => None,
+        }
+    }
+
+    pub fn mark(&self, key: &Key) -> Option<Mark> {
+        if let Content::Mark(mark) = self.get(key)?.content { Some(mark) } else { None }
+    }
+
+    /// Returns the entries of one index, in key order.
+    pub fn entries_of(&self, index: IndexId) -> impl Iterator<Item = (&Key, &Stored)> {
+        self.range(Bound::Included(&index.start()), Bound::Excluded(&index.end()))
+    }
+
+    /// Adds entries whose keys the store does not have yet.
+    pub fn add_all(&mut self, all: Vec<(Key, Stored)>) {
+        self.bytes += all.iter().map(|(key, own)| u64::from(bytes(key, Some(&own.content)))).sum::<u64>();
+        self.entries = self.entries.insert_many(all);
+    }
+
+    /// Returns the entries that a shard with these keyspace IDs has.
+    pub fn within(&self, range: &RangeInclusive<u32>) -> Store {
+        if *range == (0..=u32::MAX) {
+            return self.clone();
+        }
+        let (mut store, own) = (Store::default(), self.iter().filter(|(_, stored)| stored.is_within(range)));
+        store.add_all(own.map(|(key, stored)| (key.clone(), stored.clone())).collect());
+        store
     }
 
     pub fn apply(&mut self, Change { key, content, point }: &Change) {

@@ -8,6 +8,8 @@ pub const SECOND_US: i64 = 1_000_000;
 pub const MINUTE_US: i64 = 60 * SECOND_US;
 pub const HOUR_US: i64 = 60 * MINUTE_US;
 pub const DAY_US: i64 = 24 * HOUR_US;
+/// The time at which every run begins, in microseconds since 1970: 2026-01-01 00:00:00 UTC.
+pub const START_US: i64 = 1_767_225_600_000_000;
 
 const EPOCH: DateTime = date(1970, 1, 1).at(0, 0, 0, 0);
 

@@ -16,6 +16,7 @@ pub mod aggregation;
 #[cfg(not(target_arch = "wasm32"))]
 mod choices;
 mod cost_schema;
+pub mod database;
 pub mod design;
 mod design_schema;
 pub mod document;

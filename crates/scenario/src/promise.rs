@@ -13,22 +13,34 @@ use super::document::parse_tree;
 use super::error::UnknownName;
 use faultline_texts_core::text;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::str::FromStr;
+use std::sync::{Mutex, PoisonError};
 
 /// A property that must hold in a run, such as linearizability or a latency limit.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, strum_macros::IntoStaticStr)]
-#[serde(try_from = "String", into = "String")]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, strum_macros::IntoStaticStr)]
+#[serde(into = "String")]
 #[strum(serialize_all = "kebab-case")]
 pub enum Promise {
     NoAcknowledgedWriteLost,
     Linearizable,
-    NeverOlderThan { ms: f64 },
+    NeverOlderThan {
+        ms: f64,
+    },
     EveryViewCountedOnce,
-    Answered { percent: f64 },
-    Available { percent: f64 },
-    P99Below { ms: f64 },
-    BackWithin { ms: f64 },
+    Answered {
+        percent: f64,
+    },
+    Available {
+        percent: f64,
+    },
+    P99Below {
+        ms: f64,
+    },
+    BackWithin {
+        ms: f64,
+    },
     OnePrimary,
     StoresAgree,
     Serializable,
@@ -36,13 +48,19 @@ pub enum Promise {
     TotalUnchanged,
     NeverNegative,
     EachEffectOnce,
+    /// A query finds no rows.
+    NoRows {
+        query: &'static str,
+    },
 }
 
 /// The largest time limit that a checked guarantee, such as a latency bound, can have: ten minutes.
 pub const LIMIT_MS_MAX: f64 = 600_000.0;
+pub const RULE_BYTES_MAX: usize = 2_000;
+pub const RULE_EXAMPLE: &str = "no-rows:SELECT * FROM accounts WHERE balance < 0";
 
 impl Promise {
-    /// Every guarantee that a run can be checked for, each with its default limit.
+    /// Every guarantee that a run can be checked for, each with its default limit. A [rule](Promise::no_rows) has no default.
     pub const ALL: [Promise; 15] = [
         Promise::NoAcknowledgedWriteLost,
         Promise::Linearizable,
@@ -60,6 +78,16 @@ impl Promise {
         Promise::NeverNegative,
         Promise::EachEffectOnce,
     ];
+
+    /// Returns the promise that a query finds no rows. Each distinct query is kept for good, so that promises stay `Copy`.
+    pub fn no_rows(query: &str) -> Promise {
+        static QUERIES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+        let (mut all, query) =
+            (QUERIES.lock().unwrap_or_else(PoisonError::into_inner), query.trim().trim_end_matches(';'));
+        let query = all.get(query).copied().unwrap_or_else(|| query.to_string().leak());
+        all.insert(query);
+        Promise::NoRows { query }
+    }
 
     /// Returns the name of the checked guarantee, without its numeric limit.
     pub fn name(self) -> &'static str {
@@ -120,6 +148,7 @@ impl Promise {
             Promise::TotalUnchanged => text!("promise.total").to_string(),
             Promise::NeverNegative => text!("promise.not-negative").to_string(),
             Promise::EachEffectOnce => text!("promise.once").to_string(),
+            Promise::NoRows { query } => text!("promise.no-rows", query),
         }
     }
 }
@@ -127,6 +156,9 @@ impl Promise {
 impl fmt::Display for Promise {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())?;
+        if let Promise::NoRows { query } = self {
+            return write!(f, ":{query}");
+        }
         self.limit().map_or(Ok(()), |(limit, unit)| write!(f, ":{limit}{unit}"))
     }
 }
@@ -137,8 +169,22 @@ impl FromStr for Promise {
     fn from_str(written: &str) -> Result<Promise, String> {
         let (name, limit) =
             written.split_once(':').map_or((written, None), |(name, limit)| (name, Some(limit)));
+        if name == "no-rows" {
+            let query = limit.filter(|query| !query.trim().is_empty() && query.len() <= RULE_BYTES_MAX);
+            let wrong = || {
+                format!(
+                    "write a query of at most {RULE_BYTES_MAX} bytes after the colon, as in {RULE_EXAMPLE}"
+                )
+            };
+            return query.map(Promise::no_rows).ok_or_else(wrong);
+        }
         let Some(promise) = Promise::ALL.into_iter().find(|promise| promise.name() == name) else {
-            let names = Promise::ALL.iter().map(|promise| promise.name().to_string()).collect();
+            let names = Promise::ALL
+                .iter()
+                .map(|promise| promise.name())
+                .chain(["no-rows"])
+                .map(String::from)
+                .collect();
             return Err(UnknownName::new("promise", name, names).to_string());
         };
         let Some(limit) = limit else { return Ok(promise) };
@@ -156,11 +202,9 @@ impl FromStr for Promise {
     }
 }
 
-impl TryFrom<String> for Promise {
-    type Error = String;
-
-    fn try_from(written: String) -> Result<Promise, String> {
-        written.parse()
+impl<'de> Deserialize<'de> for Promise {
+    fn deserialize<D: serde::Deserializer<'de>>(deserializer: D) -> Result<Promise, D::Error> {
+        String::deserialize(deserializer)?.parse().map_err(serde::de::Error::custom)
     }
 }
 

@@ -111,14 +111,14 @@ pub fn shards_of(sql: &SqlSection) -> Shards {
     sql.hash_shards.map_or_else(|| Shards(sql.shards.iter().map(end).collect()), Shards::even)
 }
 
-/// Returns whether a design has global indexes or copies, which are written apart from their source rows.
+/// Returns whether a design's tables have a global index, or copy each other's data.
 pub fn has_copies(design: &Design) -> bool {
-    let has_copy = |table: &Table| {
-        table.copy_of.is_some()
-            || table.indexes.iter().any(|index| index.is_global)
-            || table.columns.iter().any(|column| column.copy.is_some())
-    };
-    declared(&stores_of(design)).is_ok_and(|declared| declared.schema.tables.iter().any(has_copy))
+    stores_of(design).iter().any(|store| crate::database::has_words(&store.tables, &["GLOBAL", "INDEX"]))
+        || has_copied_data(design)
+}
+
+pub(crate) fn has_copied_data(design: &Design) -> bool {
+    declared(&stores_of(design)).is_ok_and(|declared| declared.schema.tables.iter().any(Table::has_copy))
 }
 
 /// Returns whether a plan can need several shards of a store at once, which only a query proxy can ask.

@@ -186,13 +186,26 @@ impl Break {
             .filter(|_| setup.promise.is_about_answers())
             .map_or(at.0, |line| line.at_ns.max(at.0));
         // Transactions are audited once a second, so their line comes after the moment.
-        let until = if setup.promise.is_about_transactions() { u64::MAX } else { until };
+        let until =
+            if setup.promise.is_about_transactions() || matches!(setup.promise, Promise::NoRows { .. }) {
+                u64::MAX
+            } else {
+                until
+            };
         let told = session.narration().filter(|line| line.at_ns <= until);
         let mut story: Vec<(f64, String)> =
             told.map(|line| (line.at_ns as f64 / 1e6, line.text.clone())).collect();
         let cause = main_cause(&session.clusters()[0]).filter(|_| setup.promise.is_about_answers());
         story.extend(cause.map(|cause| (until as f64 / 1e6, cause.trim_start().to_string())));
         story.drain(..story.len().saturating_sub(STORY_MAX));
+        let (broken_at, statements) = match setup.promise {
+            Promise::NoRows { query } => faultline_report::rules::story(&session.clusters()[0], query),
+            _ => (None, Vec::new()),
+        };
+        let at = broken_at.map_or(at, |own| own.min(session.now()));
+        story.retain(|(ms, _)| broken_at.is_none() || *ms <= at.as_ms_f64());
+        story.extend(statements);
+        story.sort_by(|one, other| one.0.total_cmp(&other.0));
         let harm = status.said;
         let sentence = match faults.len() {
             0 => text!("search.broken.calm", harm),

@@ -47,6 +47,14 @@ pub fn guesses(setup: &SearchSetup, lineage: &Lineage) -> Vec<Schedule> {
         ],
         Promise::OnePrimary => &[isolate_primary, interrupt_write],
         Promise::StoresAgree => &[interrupt_write, stop_propagation, starve_replicas, take_all_copies],
+        Promise::NoRows { .. } => &[
+            overlap_transactions,
+            interrupt_commit,
+            interrupt_write,
+            withhold_answer,
+            take_all_copies,
+            isolate_primary,
+        ],
         Promise::TotalUnchanged => &[interrupt_commit, interrupt_write, take_all_copies, isolate_primary],
         Promise::EachEffectOnce => {
             &[withhold_answer, stop_propagation, interrupt_write, take_all_copies, isolate_primary]

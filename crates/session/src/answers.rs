@@ -2,6 +2,7 @@
 //! and cost.
 
 use super::frame::{Answers, Checked, Figures};
+use crate::rule_figures::Rules;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimDuration;
 use faultline_measure::recorder::Counts;
@@ -131,6 +132,14 @@ pub fn correctness(figures: &Figures) -> Correctness {
             let is_of_transactions = figures.transactions.is_some_and(|of| of.wrong().is_some());
             let note = if is_of_transactions { text!("question.in-transactions") } else { none_lost };
             (words, note.to_string(), Tone::Bad)
+        }
+        (0, None) if figures.rules == Some(Rules::Pending) => (
+            text!("question.nothing-lost").to_string(),
+            text!("question.rules-pending").to_string(),
+            Tone::Neutral,
+        ),
+        (0, None) if figures.rules == Some(Rules::Undecided) => {
+            (text!("question.rule-undecided").to_string(), none_lost.to_string(), Tone::Watch)
         }
         (0, None) if figures.checked == Checked::Nothing => (
             text!("question.unchecked").to_string(),

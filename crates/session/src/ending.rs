@@ -32,7 +32,7 @@ pub struct DesignResult {
 #[derive(Clone, Debug, Default, PartialEq, serde::Serialize)]
 pub struct Remedies {
     pub lost: Option<String>,
-    /// Advice against inconsistencies in transactions, derived copies or counts of video views.
+    /// Advice against inconsistencies in transactions, rules, derived copies or counts of video views.
     pub inconsistent: Option<String>,
     pub stale: Option<String>,
 }
@@ -59,7 +59,7 @@ enum Wrong {
     Old,
     Behind,
     Failed,
-    /// A checker found an inconsistency in transactions, derived copies or counts of video views.
+    /// A checker found an inconsistency in transactions, rules, derived copies or counts of video views.
     Inconsistent,
     Lost,
 }
@@ -146,7 +146,11 @@ pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)
     if let Some(wrong) = figures.views.as_ref().and_then(|views| views.wrong()) {
         return Some(wrong);
     }
-    figures.transactions.and_then(|transactions| transactions.wrong()).or_else(|| figures.copies?.wrong())
+    figures
+        .transactions
+        .and_then(|transactions| transactions.wrong())
+        .or_else(|| figures.rules?.wrong())
+        .or_else(|| figures.copies?.wrong())
 }
 
 /// Returns one sentence for the worst problem of a design's transactions, and one for each problem of its
@@ -154,7 +158,11 @@ pub fn inconsistency(figures: &Figures) -> Option<(String, String, &'static str)
 fn inconsistencies(figures: &Figures) -> impl Iterator<Item = String> + '_ {
     let of_transactions = figures.transactions.and_then(|transactions| transactions.wrong());
     let of_copies = figures.copies.iter().flat_map(|copies| copies.all_wrong());
-    of_transactions.into_iter().chain(of_copies).map(|(_, sentence, _)| sentence)
+    of_transactions
+        .into_iter()
+        .chain(figures.rules.and_then(|rules| rules.wrong()))
+        .chain(of_copies)
+        .map(|(_, sentence, _)| sentence)
 }
 
 /// Counts the requests that were rejected because their row did not exist. No check of the design rejected those.

@@ -179,6 +179,7 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
         lost_acknowledged_writes: summary.lost_acknowledged_writes,
         transactions: TransactionFigures::of(run, over),
         copies: CopyFigures::of(run, over),
+        rules: crate::rule_figures::Rules::of(session.scenario(), run, over),
         writes_waiting: run.writes_waiting(),
         loss_advice: None,
         stale_advice: None,

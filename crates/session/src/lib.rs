@@ -50,6 +50,7 @@ pub mod redraw;
 pub mod replay;
 pub mod request_figures;
 pub mod root_cause_words;
+pub mod rule_figures;
 pub mod run;
 pub mod schedule;
 mod service_words;

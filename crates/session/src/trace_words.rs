@@ -4,6 +4,7 @@ use super::answers::milliseconds;
 use super::explanation::part_title;
 use super::frame::ClusterLayout;
 use super::tracing::Example;
+use faultline_board::tables::with_rows::sentences_of;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::cause;
@@ -11,8 +12,6 @@ use faultline_measure::written::decimals;
 use faultline_query::explanation::explain;
 use faultline_query::trial::Cost;
 use faultline_scenario::kind::Kind;
-use faultline_tables::catalog::Catalog;
-use faultline_tables::plan::Plan;
 use faultline_texts::text;
 use faultline_trace::{Activity, Request, Span, Trace, Waiting};
 use faultline_workload::operation::{Cause as Error, Outcome};
@@ -125,7 +124,7 @@ impl Traced<'_> {
     /// Returns what the request asks, such as `write P00123`.
     pub fn operation(&self) -> String {
         let Request { kind, key, .. } = self.trace.request;
-        if let Some((_, name, _)) = self.plan() {
+        if let Some((name, _)) = self.plan() {
             name.to_string()
         } else if kind.is_of_rows() {
             format!("{} {}", kind.name(), self.run.blueprint().traffic.keys.name(key))
@@ -134,11 +133,18 @@ impl Traced<'_> {
         }
     }
 
-    /// Returns the name and the plan of a request that consists of statements.
-    fn plan(&self) -> Option<(&Catalog, &str, &Plan)> {
-        let (catalog, index) = (self.run.catalog()?, usize::from(self.trace.request.plan?));
+    /// Returns the name of a request that consists of statements, and sentences on its plan.
+    fn plan(&self) -> Option<(&str, Vec<String>)> {
+        let index = usize::from(self.trace.request.plan?);
+        if let Some(database) = self.run.database() {
+            let (name, _) = database.source().requests.get(index).filter(|(name, _)| !name.is_empty())?;
+            let has_shards = self.run.blueprint().design.databases().any(|(_, sql)| sql.shard_count() > 1);
+            return Some((name, sentences_of(database, &database.plan(index).ok()?, has_shards)));
+        }
+        let catalog = self.run.catalog()?;
         let (_, name, plan) = catalog.named_plans().find(|(own, ..)| *own == index)?;
-        Some((catalog, name, plan))
+        let explained = |statement| explain(&catalog.data, statement, Cost::default()).sentences;
+        Some((name, plan.statements.iter().flat_map(explained).collect()))
     }
 
     pub fn error(&self) -> Option<&'static str> {
@@ -188,11 +194,8 @@ impl Traced<'_> {
             }
             _ => self.read.as_ref().map(|read| self.relative_to(read)).unwrap_or_default(),
         };
-        let planned = self.plan().map(|(catalog, name, plan)| {
-            let sentences =
-                plan.statements.iter().flat_map(|own| explain(&catalog.data, own, Cost::default()).sentences);
-            text!("trace.plan", name, plan = Vec::from_iter(sentences).join(" "))
-        });
+        let planned =
+            self.plan().map(|(name, sentences)| text!("trace.plan", name, plan = sentences.join(" ")));
         ended + &harm + &planned.unwrap_or_default()
     }
 

@@ -81,12 +81,27 @@ pub struct Logged {
     pub rows: Vec<(KeyId, Cell)>,
     /// What it changes in the tables that statements have created.
     pub changes: Vec<store::Change>,
+    /// The tables with which the shard begins, if this is its first transaction. All servers share them in memory.
+    pub initial: Option<store::Store>,
 }
 
 impl Logged {
     /// Creates the payload of changes that the server makes itself, such as imported rows.
     pub fn internal(changes: Vec<store::Change>) -> Logged {
-        Logged { id: TransactionId::default(), stage: CommitStep::Commit, rows: Vec::new(), changes }
+        Logged {
+            id: TransactionId::default(),
+            stage: CommitStep::Commit,
+            rows: Vec::new(),
+            changes,
+            initial: None,
+        }
+    }
+
+    /// Returns the identity of each write, under the key by which observers know its row.
+    pub fn contents(&self) -> impl Iterator<Item = (KeyId, Versioned)> + '_ {
+        let marks = self.changes.iter().filter_map(store::Change::mark).filter(|mark| mark.row > 0);
+        let rows = self.rows.iter().map(|(key, cell)| (*key, cell.content));
+        rows.chain(marks.map(|mark| (mark.row, Versioned::of_mark(mark))))
     }
 }
 
@@ -152,6 +167,13 @@ impl Entry {
             .map_or(&[], |logged| &logged.changes)
     }
 
+    /// Returns the identities of all writes that applying this entry stores: of its rows, and of the rows of tables.
+    pub fn contents(&self) -> impl Iterator<Item = (KeyId, Versioned)> + '_ {
+        let logged = self.transaction.iter().filter(|logged| logged.stage.commits());
+        let own = self.change.is_of_a_row().then(|| (self.key, self.row().content));
+        own.into_iter().chain(logged.flat_map(|logged| logged.contents()))
+    }
+
     /// Returns the entry's rows that clients wrote, excluding rows imported or removed by resharding.
     pub fn writes(&self) -> impl Iterator<Item = (KeyId, Cell)> + '_ {
         self.rows().filter(|_| matches!(self.change, Change::Write | Change::Transaction))
@@ -188,6 +210,7 @@ impl Entry {
         let Some(logged) = &self.transaction else { return 40 + self.cell.bytes };
         let rows = logged.rows.iter().map(|(_, cell)| cell.bytes.saturating_add(28));
         rows.chain(logged.changes.iter().map(store::Change::bytes))
+            .chain(logged.initial.iter().map(|tables| tables.bytes().min((u32::MAX / 4).into()) as u32))
             .fold(40 + self.cell.bytes, u32::saturating_add)
     }
 }

@@ -7,8 +7,8 @@ use faultline_workload::holding::{Carrier, Custody, Held, Visit, visit_writes};
 /// Passes the rows that the binlog `entries` store in the table to a visitor. Rows that are only prepared are
 /// left out.
 pub(crate) fn visit_rows<'e>(entries: impl IntoIterator<Item = &'e Entry>, custody: Custody, visit: Visit) {
-    let rows = entries.into_iter().flat_map(Entry::rows).filter(|(_, cell)| cell.content.version > 0);
-    rows.for_each(|(key, cell)| visit(Held::new(key, cell.content, custody)));
+    let rows = entries.into_iter().flat_map(Entry::contents).filter(|(_, content)| content.version > 0);
+    rows.for_each(|(key, content)| visit(Held::new(key, content, custody)));
 }
 
 impl Carrier for SqlMessage {

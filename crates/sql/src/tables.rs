@@ -142,6 +142,9 @@ impl Tables {
             self.extend_to(key as usize + 1);
             *self.rows.entry(key) = cell;
         }
+        if let Some(initial) = entry.transaction.as_ref().and_then(|logged| logged.initial.as_ref()) {
+            self.store = initial.clone();
+        }
         entry.changes().iter().for_each(|change| self.store.apply(change));
         if let Some(logged) = entry.transaction.as_ref().filter(|logged| logged.stage != CommitStep::Commit) {
             Rc::make_mut(self.two_phase.get_or_insert_default()).apply(logged);

@@ -122,6 +122,11 @@ impl Table {
         columns.map(|column| self.columns[column].bytes).sum()
     }
 
+    /// Returns whether the table, or one of its columns, is a copy.
+    pub fn has_copy(&self) -> bool {
+        self.copy_of.is_some() || self.columns.iter().any(|column| column.copy.is_some())
+    }
+
     pub fn row_bytes(&self) -> u32 {
         ENTRY_BYTES + self.bytes_of(0..self.columns.len())
     }

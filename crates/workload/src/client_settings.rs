@@ -15,6 +15,8 @@ pub struct ClientSettings {
     pub in_flight_max: usize,
     /// Whether each read carries the version of the client's last write to that key, for read-your-writes.
     pub sends_session: bool,
+    /// Whether the client sends SQL statements to the database itself, because no service stands between them.
+    pub runs_statements: bool,
     /// The staleness probes to send after each acknowledged write. A write is not probed if more than
     /// `in_flight_max` probes would be scheduled.
     pub probes: Option<ProbeSettings>,

@@ -211,10 +211,18 @@ impl Generator {
         let serial = self.requests * u64::from(traffic.clients) + u64::from(self.client);
         self.requests += 1;
         let number = requests.number(drawn);
+        let seed = || mix(mix(self.seed) ^ serial);
+        if let Some(invocation) = traffic
+            .keys
+            .database()
+            .and_then(|own| own.invoke(number.into(), seed(), serial, is_hot || is_contended))
+        {
+            return Some((number, Expansion::of(crate::sql_request::steps_of(invocation, id))));
+        }
         if let Some(catalog) =
             traffic.keys.catalog().filter(|catalog| catalog.plans[usize::from(number)].is_some())
         {
-            let seed = Seed::new(mix(mix(self.seed) ^ serial), is_hot || is_contended);
+            let seed = Seed::new(seed(), is_hot || is_contended);
             return Some((number, expand(catalog, number.into(), seed, id)));
         }
         let key = &mut |stream: &mut Stream| generated.popularity.sample(stream) - 1;

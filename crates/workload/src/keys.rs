@@ -1,9 +1,11 @@
 //! The keys of a run: their names, and the sort order, hashes and ring tokens derived from the names.
 
 use super::operation::KeyId;
+use super::row_ids::RowIds;
 use super::sums::{SumTable, subject_of};
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
+use faultline_rows::database::Database;
 use faultline_tables::catalog::Catalog;
 use std::iter::repeat_n;
 use std::ops::Range;
@@ -25,6 +27,8 @@ pub struct KeySpace {
     scripted: Rc<[String]>,
     /// The design's tables, whose keys follow the scripted keys.
     catalog: Option<Arc<Catalog>>,
+    /// The keys of the rows that SQL statements read and write. They follow all others, and `len` leaves them out.
+    row_ids: Option<Rc<RowIds>>,
     /// The tables of aggregated sums, whose keys follow those of the tables.
     sums: Rc<[SumTable]>,
     /// The number of keys, after all others, that hold a ring's CQL partitions and its schema.
@@ -115,6 +119,32 @@ impl KeySpace {
         KeySpace { catalog: Some(Arc::clone(catalog)), prefixes, tokens, order, ranks, ..self.clone() }
     }
 
+    /// Returns this key space with keys for the rows of a database. Add them after all others.
+    pub fn with_database(&self, database: Rc<dyn Database>) -> KeySpace {
+        KeySpace { row_ids: Some(Rc::new(RowIds::new(database, self.len() as KeyId))), ..self.clone() }
+    }
+
+    #[inline]
+    pub fn row_ids(&self) -> Option<&RowIds> {
+        self.row_ids.as_deref()
+    }
+
+    #[inline]
+    pub fn database(&self) -> Option<&dyn Database> {
+        Some(&*self.row_ids()?.database)
+    }
+
+    /// Returns the number of keys that the rows of a database can get.
+    pub fn row_id_count(&self) -> usize {
+        self.row_ids().map_or(0, |ids| ids.range().len())
+    }
+
+    /// Returns the keyspace ID of a database's row.
+    #[cold]
+    fn point_of_row(&self, key: KeyId) -> u32 {
+        self.row_ids().and_then(|ids| ids.mark(key)).expect("the key is known").marked().1
+    }
+
     /// Returns this key space extended by the keys that a ring needs for CQL statements: one for each token range,
     /// with the range's last token, and one for the schema. Add these keys after all others.
     pub fn with_token_ranges(&self) -> KeySpace {
@@ -201,6 +231,7 @@ impl KeySpace {
             names,
             scripted: scripted.into(),
             catalog: None,
+            row_ids: None,
             sums: Rc::default(),
             token_range_keys: 0,
             shard_values,
@@ -241,6 +272,9 @@ impl KeySpace {
     }
 
     pub fn name(&self, key: KeyId) -> String {
+        if let Some(name) = self.row_ids().and_then(|ids| ids.name(key)) {
+            return name;
+        }
         if let Some(range) =
             key.checked_sub(self.token_range_keys().start).filter(|_| self.has_token_ranges())
         {
@@ -261,7 +295,7 @@ impl KeySpace {
     /// Returns the name that determines a key's placement: that of its shard key value if it has one,
     /// otherwise its own.
     pub fn placing_name(&self, key: KeyId) -> String {
-        if self.is_of_table(key) || self.token_range_keys().contains(&key) {
+        if self.is_of_table(key) || key >= self.token_range_keys().start {
             self.name(key)
         } else {
             placing_name(&self.names, &self.shard_values, key)
@@ -284,13 +318,15 @@ impl KeySpace {
     /// letter on, as a number.
     #[inline]
     pub fn name_point(&self, key: KeyId) -> u32 {
-        (self.prefixes[key as usize] >> 32) as u32
+        self.prefixes.get(key as usize).map_or_else(|| self.point_of_row(key), |prefix| (prefix >> 32) as u32)
     }
 
     /// Returns a key's position for hash sharding, uniform over `u32`.
     #[inline]
     pub fn hash_point(&self, key: KeyId) -> u32 {
-        (self.tokens[key as usize] as u64 >> 32) as u32
+        self.tokens
+            .get(key as usize)
+            .map_or_else(|| self.point_of_row(key), |token| (*token as u64 >> 32) as u32)
     }
 
     /// Returns a hash of the row's own key, ignoring any shard key, for placement in caches.

@@ -440,6 +440,11 @@ impl Versioned {
         Versioned { value, version, number: None }
     }
 
+    /// Returns the identity of the last write to a table's row. Its number only says whether the row exists.
+    pub fn of_mark(mark: faultline_rows::store::Mark) -> Versioned {
+        Versioned { value: mark.write, version: mark.version, number: (!mark.is_delete).then_some(0) }
+    }
+
     /// Creates the content of a row that exists at the start of a run. No operation wrote it, and every write
     /// is newer.
     pub fn initial(number: Number) -> Versioned {

@@ -89,6 +89,10 @@ pub enum Cause {
     ServerError,
     /// The write's fencing token is stale: its lock has passed to another request.
     StaleToken,
+    /// A SQL statement would have broken a check, a foreign key or `NOT NULL`.
+    ConstraintViolated,
+    /// A SQL statement has failed for another reason of its own, such as a division by zero.
+    StatementFailed,
 }
 
 impl Cause {
@@ -107,6 +111,7 @@ impl Cause {
                 | Cause::RequirementFailed
                 | Cause::RateLimited
                 | Cause::StaleToken
+                | Cause::ConstraintViolated
         )
     }
 

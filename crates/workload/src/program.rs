@@ -90,12 +90,14 @@ pub struct Instruction {
     pub token_of: Option<usize>,
 }
 
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, PartialEq, Debug, Default)]
 pub struct Program {
     pub instructions: Vec<Instruction>,
     pub is_saga: bool,
     /// Index of the first instruction of each adjacent pair that locks its two rows in key order.
     pub sorted_pairs: Vec<usize>,
+    /// The SQL statements that stand in place of instructions.
+    pub sql: Option<faultline_rows::request::Invocation>,
 }
 
 /// The keys of each kind of data, in the order of their popularity.

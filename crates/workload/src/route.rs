@@ -209,7 +209,7 @@ impl Route {
         self.send_health_checks(ctx);
     }
 
-    pub(crate) fn send_statement<P: Process<Message: From<Statement> + From<Heartbeat>>>(
+    pub fn send_statement<P: Process<Message: From<Statement> + From<Heartbeat>>>(
         &mut self,
         endpoint: u16,
         statement: Statement,

@@ -158,6 +158,15 @@ impl Steps {
         self.0[0].id
     }
 
+    pub fn has_writes(&self) -> bool {
+        self.0.iter().any(|step| step.is_write() || step.kind == OperationKind::Execute)
+    }
+
+    /// Returns the request's SQL statements, if it consists of such.
+    pub fn sql(&self) -> Option<&faultline_rows::request::Invocation> {
+        self.1.as_ref()?.sql.as_ref()
+    }
+
     /// Returns the request's write operations.
     pub fn writes(&self) -> impl Iterator<Item = &Request> {
         self.0.iter().filter(|step| step.is_write())

@@ -87,6 +87,7 @@ pub fn choices() -> String {
     for promise in Promise::ALL {
         let _ = writeln!(out, "  {:<28}{}", promise.to_string(), promise.describe());
     }
+    let _ = writeln!(out, "  {:<28}A query on the database's tables finds no rows", "no-rows:SELECT …");
     out += "\nFault models:\n";
     for (name, title, model) in FaultModel::ready_made() {
         let _ = writeln!(out, "  {name:<28}{title} ({} at a time, {} in all)", model.at_a_time, model.in_all);

@@ -3,21 +3,28 @@
 use super::error::CommandError;
 use super::{input, output};
 use clap::{Args, ValueEnum};
+use faultline_board::tables::with_rows::{cure_titles, explanation_of};
 use faultline_query::cures::cures;
 use faultline_query::explanation::{Explanation, amount, explain};
 use faultline_query::trial::{Shards, mean_costs};
-use faultline_query::{Declared, ErrorKind, QueryError, TEXT_BYTES_MAX, plan_request, read_tables};
+use faultline_query::{Declared, ErrorKind, QueryError, Skipped, TEXT_BYTES_MAX, plan_request, read_tables};
+use faultline_rows::database::{Database, Source, SourceError};
+use faultline_rows::splitter::Syntax;
+use faultline_scenario::database::open_source;
 use faultline_tables::data::{Data, Scale};
-use faultline_tables::schema::Store;
+use faultline_tables::schema::{Store, Table};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::fmt::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::rc::Rc;
 
-/// Tables up to this size are generated in full, and their rows are counted exactly.
+/// On a ring or with copies, tables up to this size are generated in full, and their rows are counted exactly.
 const ROWS_MAX: u64 = 200_000;
 pub const SHARDS_MAX: u32 = 256;
+const STATEMENT: &str = "the statement";
+const ONE_AT_A_TIME: &str = "This command explains one statement at a time.";
 
 #[derive(Args)]
 #[command(after_help = "\
@@ -54,7 +61,7 @@ pub enum StoreKind {
 pub struct Answer {
     plan: Result<Explanation, QueryError>,
     cures: Vec<String>,
-    skipped: Vec<faultline_query::Skipped>,
+    skipped: Vec<Skipped>,
     scale: Scale,
 }
 
@@ -82,6 +89,66 @@ impl Answer {
         store: StoreKind,
         shards: u32,
     ) -> Result<Answer, CommandError> {
+        let has_copies = |declared: Declared| declared.schema.tables.iter().any(Table::has_copy);
+        if store == StoreKind::Ring || read_tables(tables, Store::HashShards).is_ok_and(has_copies) {
+            return Answer::on_sizes((name, tables), statement, store, shards);
+        }
+        // Earlier versions read SQL that no server would, and their files have to open.
+        Answer::on_rows((name, tables), statement, shards)
+            .or_else(|error| Answer::on_sizes((name, tables), statement, store, shards).map_err(|_| error))
+    }
+
+    /// Runs a statement on generated rows. The tables are MySQL's, unless PostgreSQL reads more of them.
+    fn on_rows((name, tables): (&str, &str), statement: &str, shards: u32) -> Result<Answer, CommandError> {
+        let requests = vec![(String::new(), vec![statement.to_string()])];
+        let open = |syntax| {
+            open_source(&Source {
+                is_detailed: true,
+                syntax,
+                tables: tables.to_string(),
+                requests: requests.clone(),
+            })
+        };
+        let distance = |opened: &Result<Rc<dyn Database>, SourceError>| match opened {
+            Ok(database) => (0, database.skipped().len()),
+            Err(error) => (if error.place.is_some() { 1 } else { 2 }, usize::MAX - error.line),
+        };
+        let mysql = open(Syntax::MySql);
+        let other = (distance(&mysql) != (0, 0)).then(|| open(Syntax::PostgreSql));
+        let invalid = |name: &str, line: usize, message: String| CommandError::Query {
+            name: name.to_string(),
+            error: QueryError { line, message, kind: ErrorKind::Invalid },
+        };
+        let database =
+            other.filter(|other| distance(other) < distance(&mysql)).unwrap_or(mysql).map_err(|error| {
+                invalid(if error.place.is_some() { STATEMENT } else { name }, error.line, error.message)
+            })?;
+        if database.steps(0).is_some_and(|steps| steps.len() > 1) {
+            return Err(invalid(STATEMENT, 1, ONE_AT_A_TIME.to_string()));
+        }
+        let ends = Shards::even(shards).0;
+        let starts = [0].into_iter().chain(ends.iter().map(|end| end.saturating_add(1)));
+        let ranges = Vec::from_iter(starts.zip(&ends).map(|(start, end)| start..=*end));
+        let trial = database.trial(0, &ranges).map_err(|error| invalid(STATEMENT, 1, error.message))?;
+        let skipped = database.skipped().iter().map(|own| Skipped {
+            what: own.what.clone(),
+            line: own.line,
+            count: own.count,
+        });
+        Ok(Answer {
+            cures: cure_titles(&trial, shards > 1),
+            plan: Ok(explanation_of(&*database, trial, shards > 1)),
+            skipped: skipped.collect(),
+            scale: Scale(database.scale()),
+        })
+    }
+
+    fn on_sizes(
+        (name, tables): (&str, &str),
+        statement: &str,
+        store: StoreKind,
+        shards: u32,
+    ) -> Result<Answer, CommandError> {
         let store = match store {
             StoreKind::Ring => Store::Ring,
             StoreKind::Sql if shards == 1 => Store::Unsharded,
@@ -91,11 +158,10 @@ impl Answer {
             .map_err(|error| CommandError::Query { name: name.to_string(), error })?;
         let scale = Scale::to_fit(&schema, ROWS_MAX);
         let (data, texts) = (Data::new(schema, scale), [statement.to_string()]);
-        let in_statement =
-            |error: QueryError| CommandError::Query { name: "the statement".to_string(), error };
+        let in_statement = |error: QueryError| CommandError::Query { name: STATEMENT.to_string(), error };
         let plan = match plan_request(&data, &texts) {
             Ok(plan) if plan.statements.len() > 1 => {
-                let message = "This command explains one statement at a time.".to_string();
+                let message = ONE_AT_A_TIME.to_string();
                 return Err(in_statement(QueryError { line: 1, message, kind: ErrorKind::Invalid }));
             }
             Ok(plan) => {
@@ -149,7 +215,7 @@ impl Answer {
                 if self.scale != Scale::FULL {
                     let _ = writeln!(
                         out,
-                        "Rows are counted at a scale of 1:{}, and multiplied.",
+                        "Rows are counted at a scale of 1:{}, and multiplied. Large ids and numbers are absent at that scale.",
                         amount(self.scale.0 as f64)
                     );
                 }

@@ -1,9 +1,12 @@
 //! `faultline sql`: a shell on a simulated cluster.
 
 use super::error::CommandError;
+use super::right_size::cluster_of;
 use super::{input, output};
 use clap::{Args, ValueEnum};
-use faultline_console::{Console, ConsoleError, HELP, Language, Printed, SHARDS_MAX, scenario_of};
+use faultline_console::{
+    Console, ConsoleError, HELP, Language, Printed, SHARDS_MAX, scenario_of, scenario_on,
+};
 use rustyline::error::ReadlineError;
 use serde::Deserialize;
 use std::io::{self, IsTerminal};
@@ -14,7 +17,7 @@ const SCRIPT_BYTES_MAX: usize = 64 << 20;
 
 #[derive(Args)]
 #[command(after_help = format!("\
-Statements end in `;`. The database is empty at the start, and is not saved. These commands stand on a line of their own:
+Statements end in `;`. The database is empty at the start, unless it is a scenario's, and is not saved. These commands stand on a line of their own:
 
 {HELP}
 
@@ -29,6 +32,12 @@ pub struct SqlOptions {
     /// The number of shards of a SQL database. Each has a primary and a replica. [default: 1]
     #[arg(long, value_name = "N")]
     shards: Option<u32>,
+    /// Opens the SQL database of a scenario, with its settings and its tables. Its traffic and its faults are left out.
+    #[arg(long, value_name = "SCENARIO", conflicts_with_all = ["store", "shards"])]
+    scenario: Option<String>,
+    /// The scenario's design, if not the first.
+    #[arg(long, value_name = "NAME", requires = "scenario")]
+    cluster: Option<String>,
     /// The seed of delays and of random values.
     #[arg(long, value_name = "N")]
     seed: Option<u64>,
@@ -66,7 +75,16 @@ pub fn open(store: Store, shards: Option<u32>, seed: Option<u64>) -> Result<Cons
 }
 
 pub fn sql(options: &SqlOptions) -> Result<ExitCode, CommandError> {
-    let mut console = open(options.store, options.shards, options.seed)?;
+    let mut console = match &options.scenario {
+        Some(name) => {
+            let scenario = input::run(name)?.scenario;
+            let cluster =
+                options.cluster.as_deref().map_or(Ok(0), |name| cluster_of(&scenario, Some(name)))?;
+            let own = scenario_on(&scenario, cluster).map_err(CommandError::Console)?;
+            Console::open(own, options.seed).map_err(|error| CommandError::Console(error.to_string()))?
+        }
+        None => open(options.store, options.shards, options.seed)?,
+    };
     let print = |printed: Vec<Printed>| {
         output::print(&String::from_iter(printed.iter().map(|printed| text_of(printed, options.json))))
     };

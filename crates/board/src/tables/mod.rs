@@ -6,18 +6,22 @@
 pub mod form;
 pub mod model;
 pub mod way;
+pub mod with_rows;
 
 use crate::data::kind;
 use crate::drawing::{fields, inner};
 use crate::{Drawing, Kind, duplicate_design, rename_design};
 use faultline_query::cures::{Cure, CureKind};
-use faultline_query::outline;
 use faultline_query::print::quoted;
 use faultline_scenario::limits::SHARDS_MAX;
+use faultline_scenario::requests::act_of;
 use faultline_scenario::tables::{are_statements, needs_proxy};
 use faultline_texts::text;
+use faultline_workload::steps::Act;
 use model::DesignModel;
 use serde_json::{Value, json};
+
+const RULE_PREFIX: &str = "no-rows:";
 
 /// The shares of the plain workload that named requests replace.
 const REPLACED: [&str; 4] = ["deletes", "scans", "tops", "joins"];
@@ -125,12 +129,18 @@ pub fn takes_requests(scenario: &Value) -> bool {
 pub fn add_request(scenario: &mut Value, store: &StoreId) -> Option<String> {
     let model = DesignModel::of(scenario, store.cluster);
     let part = model.stores.iter().position(|own| own.key == store.key)?;
-    let table = model.data()?.schema.tables.iter().find(|table| table.part == part)?;
-    let key = Vec::from_iter(
-        table.primary_key.iter().map(|column| format!("{} = ?", quoted(&table.columns[*column].name))),
-    );
+    let (table, key) = match &model.database {
+        Some(database) => {
+            database.tables().first().map(|table| (&table.name, Vec::from_iter(&table.primary_key)))?
+        }
+        None => {
+            let table = model.data()?.schema.tables.iter().find(|table| table.part == part)?;
+            (&table.name, table.primary_key.iter().map(|column| &table.columns[*column].name).collect())
+        }
+    };
+    let key = Vec::from_iter(key.into_iter().map(|column| format!("{} = ?", quoted(column))));
     let rest = if key.is_empty() { "LIMIT 10".to_string() } else { format!("WHERE {}", key.join(" AND ")) };
-    let texts = [format!("SELECT * FROM {} {rest}", quoted(&table.name))];
+    let texts = [format!("SELECT * FROM {} {rest}", quoted(table))];
     let mut names = (1..).map(|number| format!("query-{number}"));
     let name = names.find(|name| scenario["workload"]["requests"].get(name).is_none())?;
     let steps = if (0..designs(scenario)).all(|cluster| DesignModel::of(scenario, cluster).can_plan(&texts)) {
@@ -154,11 +164,26 @@ fn plain_step(scenario: &Value, is_write: bool) -> String {
 
 /// Makes the plain step that [`add_request`] gave a request a write, or a read again, to match its statements.
 pub fn match_plain_step(scenario: &mut Value, name: &str, text: &str) {
-    let Ok(statements) = outline(text) else { return };
-    let is_write = statements.iter().any(|statement| statement.is_write);
+    let is_write = text.split(';').any(|statement| act_of(statement) == Some(Act::Write));
     if strings(&scenario["workload"]["requests"][name]["steps"]) == [plain_step(scenario, !is_write)] {
         scenario["workload"]["requests"][name]["steps"] = json!([plain_step(scenario, is_write)]);
     }
+}
+
+/// Returns the queries of a scenario's `no-rows` promises.
+pub fn rules(scenario: &Value) -> Vec<String> {
+    let promises = strings(&scenario["checks"]["promises"]);
+    promises.iter().filter_map(|promise| promise.strip_prefix(RULE_PREFIX)).map(String::from).collect()
+}
+
+/// Replaces a scenario's `no-rows` promises with one for each line of a text.
+pub fn set_rules(scenario: &mut Value, text: &str) {
+    let mut promises = strings(&scenario["checks"]["promises"]);
+    promises.retain(|promise| !promise.starts_with(RULE_PREFIX));
+    promises.extend(
+        text.lines().filter(|line| !line.trim().is_empty()).map(|line| format!("{RULE_PREFIX}{line}")),
+    );
+    *inner(inner(scenario, "checks"), "promises") = json!(promises);
 }
 
 /// Renames a request everywhere, and returns the name that it has got.
@@ -206,12 +231,15 @@ pub fn set_share(scenario: &mut Value, name: &str, typed: &str) -> Result<(), St
 /// several calls. Returns a sentence for each addition.
 pub fn add_missing_parts(scenario: &mut Value, cluster: usize) -> Vec<String> {
     let (model, mut added) = (DesignModel::of(scenario, cluster), Vec::new());
-    let Some(data) = model.data().filter(|data| !data.schema.tables.is_empty()) else { return added };
+    let Some(data) = model.data().filter(|_| model.has_tables()) else { return added };
+    let step_counts = || model.requests.iter().filter_map(|request| request.step_count());
     let plans = || model.requests.iter().filter_map(|request| request.plan());
     let mut drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
     for (part, store) in model.stores.iter().enumerate() {
         let lacks_proxy = store.shards.0.len() > 1 && !store.has_proxy;
-        if lacks_proxy && plans().any(|plan| needs_proxy(data, plan, part)) {
+        if lacks_proxy
+            && (step_counts().next().is_some() || plans().any(|plan| needs_proxy(data, plan, part)))
+        {
             drawing.set(&store.key, "query_proxies", 1.into());
             added.push(text!("tables.added-proxy", part = store.title));
         }
@@ -220,7 +248,10 @@ pub fn add_missing_parts(scenario: &mut Value, cluster: usize) -> Vec<String> {
         };
         let callers =
             Vec::from_iter(drawing.wires().into_iter().filter(is_direct).map(|(from, _)| from.to_string()));
-        if !callers.is_empty() && plans().any(|plan| !plan.is_one_call()) {
+        let is_balanced = callers.iter().any(|caller| drawing.kind(caller) == Some(Kind::LoadBalancer));
+        let needs_service =
+            step_counts().any(|steps| steps > 1 || is_balanced) || plans().any(|plan| !plan.is_one_call());
+        if !callers.is_empty() && needs_service {
             let mut with = drawing.clone();
             let inserted = with.add(Kind::Service, None, None).and_then(|service| {
                 for caller in &callers {

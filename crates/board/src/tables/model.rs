@@ -6,6 +6,7 @@ use faultline_query::cures::{Cure, cures};
 use faultline_query::explanation::{amount, explain, simplifications};
 use faultline_query::trial::{Cost, Shards, mean_costs};
 use faultline_query::{QueryError, Skipped, StoreText, plan_request, read_stores, read_tables};
+use faultline_rows::database::{Database, Trial};
 use faultline_scenario::design::Design;
 use faultline_scenario::draft::with_defaults;
 use faultline_scenario::idle::without_idle;
@@ -18,10 +19,11 @@ use faultline_tables::plan::{Plan, Reach, Statement};
 use faultline_tables::schema::Store;
 use faultline_texts::text;
 use serde_json::{Value, json};
+use std::rc::Rc;
 
 /// A request is marked as costly if it examines this many times the rows that it returns or writes, and at least
 /// that many. The same goes for one that makes this many calls.
-const COSTLY_FACTOR: f64 = 10.0;
+pub(super) const COSTLY_FACTOR: f64 = 10.0;
 
 pub struct DesignModel {
     pub name: String,
@@ -29,6 +31,10 @@ pub struct DesignModel {
     pub stores: Vec<StoreModel>,
     /// The rows of all tables, or the first error with the index of its store.
     pub tables: Result<Data, (usize, QueryError)>,
+    /// The database, if its tables keep rows. `tables` is then without tables, unless their sizes say everything about them.
+    pub database: Option<Rc<dyn Database>>,
+    /// Why the tables keep no rows, if that is so.
+    pub without_rows: Option<String>,
     /// The workload's requests, in the order of their names.
     pub requests: Vec<RequestModel>,
 }
@@ -56,6 +62,8 @@ pub enum Answer {
     Unknown,
     Refused(QueryError),
     Planned(Plan, Cost),
+    /// What it does on tables that keep rows, and the number of its steps.
+    Tried(Trial, usize),
 }
 
 /// A request's plan in a few words.
@@ -68,6 +76,11 @@ pub struct Summary {
 
 impl DesignModel {
     pub fn of(scenario: &Value, cluster: usize) -> DesignModel {
+        DesignModel::of_sizes(scenario, cluster).with_rows(scenario, cluster)
+    }
+
+    /// Plans the requests on the tables' sizes, even if a run would keep their rows.
+    pub fn of_sizes(scenario: &Value, cluster: usize) -> DesignModel {
         let complete = with_defaults(&json!({"clusters": [scenario["clusters"][cluster]]}));
         let design = &complete["clusters"][0]["design"];
         let drawing = Drawing::new(design.clone());
@@ -128,11 +141,41 @@ impl DesignModel {
         let requests =
             scenario["workload"]["requests"].as_object().into_iter().flatten().map(request).collect();
         let name = faultline_texts::name(design["name"].as_str().unwrap_or_default()).to_string();
-        DesignModel { name, stores, tables, requests }
+        DesignModel { name, stores, tables, database: None, without_rows: None, requests }
     }
 
     pub fn data(&self) -> Option<&Data> {
         self.tables.as_ref().ok()
+    }
+
+    pub fn has_tables(&self) -> bool {
+        self.database.iter().any(|own| !own.tables().is_empty())
+            || self.data().is_some_and(|data| !data.schema.tables.is_empty())
+    }
+
+    /// Returns the tables if a form can edit them without losing anything.
+    pub fn data_for_form(&self) -> Option<&Data> {
+        self.data().filter(|data| self.database.is_none() || !data.schema.tables.is_empty())
+    }
+
+    /// Returns the divisor by which a run makes the largest tables smaller.
+    pub fn scale(&self) -> u64 {
+        self.database.as_ref().map(|own| own.scale()).or(self.data().map(|data| data.scale.0)).unwrap_or(1)
+    }
+
+    /// Returns what a store's text has that has no effect on the simulation.
+    pub fn skipped(&self, store: &StoreModel) -> Vec<String> {
+        let all = match &self.database {
+            Some(database) => database
+                .skipped()
+                .iter()
+                .map(|own| Skipped { what: own.what.clone(), line: own.line, count: own.count })
+                .collect(),
+            None => {
+                read_tables(&store.text, store.store).map(|declared| declared.skipped).unwrap_or_default()
+            }
+        };
+        all.iter().map(Skipped::describe).collect()
     }
 
     pub fn is_valid(&self) -> bool {
@@ -145,15 +188,24 @@ impl DesignModel {
     }
 
     pub fn can_plan(&self, texts: &[String]) -> bool {
-        self.data().is_some_and(|data| plan_request(data, texts).is_ok())
+        match &self.database {
+            Some(database) => super::with_rows::with_request(database.source(), texts).is_ok(),
+            None => self.data().is_some_and(|data| plan_request(data, texts).is_ok()),
+        }
     }
 
     /// Returns what the simulation of these tables leaves out.
     pub fn simplifications(&self) -> Vec<String> {
+        if let Some(database) = &self.database {
+            return super::with_rows::simplifications(&**database);
+        }
         self.data().filter(|data| !data.schema.tables.is_empty()).map(simplifications).unwrap_or_default()
     }
 
     pub fn summary(&self, request: &RequestModel) -> Option<Summary> {
+        if let Answer::Tried(trial, _) = &request.answer {
+            return Some(self.summary_of_trial(trial));
+        }
         let (data, Answer::Planned(plan, cost)) = (self.data()?, &request.answer) else { return None };
         let routes = || plan.statements.iter().flat_map(|statement| &statement.routes);
         let store = &self.stores[data.table(routes().next()?.steps[0].table).part];
@@ -191,6 +243,9 @@ impl DesignModel {
 
     /// Returns the sentences that explain a request's plan.
     pub fn sentences(&self, request: &RequestModel) -> Vec<String> {
+        if let Answer::Tried(trial, _) = &request.answer {
+            return self.sentences_of_trial(trial);
+        }
         let (Some(data), Some(plan)) = (self.data(), request.plan()) else { return Vec::new() };
         let of_statement = |statement: &Statement| {
             let deferred = statement.write.as_ref().and_then(|write| write.deferred);
@@ -201,7 +256,11 @@ impl DesignModel {
     }
 
     pub fn cures(&self, request: &RequestModel) -> Vec<Cure> {
-        self.data().map(|data| cures(data, &request.texts)).unwrap_or_default()
+        let of_sizes = self.data_for_form().map(|data| cures(data, &request.texts)).unwrap_or_default();
+        match &request.answer {
+            Answer::Tried(trial, _) if of_sizes.is_empty() => self.indexes_for(trial),
+            _ => of_sizes,
+        }
     }
 }
 
@@ -216,15 +275,11 @@ fn copied_by_workers(scenario: &Value, cluster: usize, drawn: &Value) -> Option<
     Some(pairs.map(|pair| pair.map(|table| table.name.clone())).collect())
 }
 
-impl StoreModel {
-    /// Returns what the text has that has no effect on the simulation.
-    pub fn skipped(&self) -> Vec<String> {
-        let declared = read_tables(&self.text, self.store);
-        declared.map(|declared| declared.skipped.iter().map(Skipped::describe).collect()).unwrap_or_default()
-    }
-}
-
 impl RequestModel {
+    pub fn step_count(&self) -> Option<usize> {
+        if let Answer::Tried(_, steps) = self.answer { Some(steps) } else { None }
+    }
+
     pub fn plan(&self) -> Option<&Plan> {
         if let Answer::Planned(plan, _) = &self.answer { Some(plan) } else { None }
     }

@@ -1,6 +1,6 @@
 //! The way of one request with sample parameters: what each shard or partition does for it, in order.
 
-use super::model::{DesignModel, RequestModel};
+use super::model::{Answer, DesignModel, RequestModel};
 use faultline_engine::random::mix;
 use faultline_query::explanation::amount;
 use faultline_query::trial::{Trial, partition};
@@ -11,7 +11,7 @@ use faultline_texts::text;
 use std::collections::BTreeMap;
 
 /// Maximum number of a store's shards or partitions that are listed.
-const STOPS_MAX: usize = 8;
+pub(super) const STOPS_MAX: usize = 8;
 
 /// A shard, a partition, or several of them.
 #[derive(Clone, Debug, PartialEq)]
@@ -26,6 +26,9 @@ const WHOLE_RING: i64 = i64::MIN;
 
 impl DesignModel {
     pub fn way(&self, request: &RequestModel) -> Vec<Stop> {
+        if let Answer::Tried(trial, _) = &request.answer {
+            return self.way_of_trial(trial);
+        }
         let (Some(data), Some(plan)) = (self.data(), request.plan()) else { return Vec::new() };
         let arguments = plan.arguments(data, Seed::new(mix(1), false));
         let (mut visits, mut step) = (BTreeMap::<(usize, i64), Vec<(usize, String)>>::new(), 0);

@@ -9,6 +9,7 @@ use crate::role::Role;
 use faultline_engine::{NodeId, World};
 use faultline_measure::cost::Tariff;
 use faultline_measure::stored_data::StoredCost;
+use faultline_scenario::database::{Contents, contents};
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::prices::PriceSheet;
@@ -38,6 +39,8 @@ pub struct Blueprint {
     pub kinds: Vec<String>,
     /// Whether generated rows have a value at the start.
     pub has_initial_rows: bool,
+    /// Why the design's tables have only sizes and no rows, if that is so.
+    pub without_rows: Option<String>,
     pub prices: PriceSheet,
     pub tariff: Tariff,
 }
@@ -58,7 +61,7 @@ impl Blueprint {
         aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
         let directory = Directory::new(scenario, &design, slots);
         let mut tariff = tariff(&design, &directory.seats, prices);
-        if scenario.scale.is_some() || traffic.keys.catalog().is_some() {
+        if scenario.scale.is_some() || traffic.keys.catalog().is_some() || traffic.keys.database().is_some() {
             let (copies, stored) =
                 scenario.scale.as_ref().map_or((1.0, &[][..]), |scale| (scale.copies, &scale.stored));
             tariff = tariff.scaled(
@@ -77,6 +80,13 @@ impl Blueprint {
             traffic: Rc::clone(traffic),
             kinds: scenario.workload.kinds_of_data().map(String::from).collect(),
             has_initial_rows: scenario.workload.data.values().any(|data| data.initial.is_some()),
+            without_rows: if let Some(Contents::Sizes(why)) =
+                traffic.keys.catalog().map(|_| contents(scenario))
+            {
+                Some(why)
+            } else {
+                None
+            },
             prices: prices.clone(),
             tariff,
         };

@@ -64,7 +64,7 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     let is_cache =
         |node: &NodeId| matches!(design.kind_of(blueprint.part_of(*node)), Kind::Cache | Kind::Cdn);
     Plan {
-        keys: traffic.keys.subjects(),
+        keys: traffic.keys.subjects() + traffic.keys.row_id_count(),
         data: data_of(design, traffic),
         homes: flows.iter().map(home).collect(),
         seats: world.node_ids().map(slot).collect(),

@@ -57,6 +57,7 @@ pub(super) fn client_settings(
     Rc::new(ClientSettings {
         reach: [read, written].iter().any(|kinds| *kinds != all).then(|| (plan.data.clone(), read)),
         written: (written != read).then_some(written),
+        runs_statements: plan.design.kind_of(called) == Kind::Database,
         events: counted_writes(plan, part),
         // A probe reads the row that was written.
         probes: common.probes.clone().filter(|_| written.without(read).is_empty()),
@@ -219,6 +220,7 @@ fn settings(plan: &Plan, way: Way, sends_session: bool, updates: Updates) -> Rc<
     Rc::new(ClientSettings {
         way: Rc::new(way),
         sends_session,
+        runs_statements: false,
         updates,
         timeout: SimDuration::from_ms_f64(workload.timeout_ms),
         in_flight_max: workload.in_flight_max as usize,

@@ -170,7 +170,11 @@ fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
         .catalog()
         .is_some_and(|catalog| catalog.plans.iter().flatten().any(|plan| plan.is_atomic));
     let is_needed = plan.design.service().is_none()
-        && (is_chosen || plan.traffic.has_console || has_atomic_plans || plan.scenario.has_transactions());
+        && (is_chosen
+            || plan.traffic.has_console
+            || has_atomic_plans
+            || plan.traffic.keys.database().is_some()
+            || plan.scenario.has_transactions());
     let (ms, section) = (SimDuration::from_ms_f64, &sql.transactions);
     // A script awaits the check before its next step, so every client that waits for a lock would time out.
     let outlasts_step =

@@ -24,7 +24,18 @@ impl Diagnosis<'_> {
     pub(super) fn stale_read(&self, sample: &Sample, calls: &CallTree, losses: &[Loss]) -> Finding {
         let (view, done) = (self.view, sample.done);
         let store = view.blueprint.records.of(done.key);
-        let in_store = || calls.last_called(sample, |node| Some(view.part_of(node)) == store);
+        let first_shard = store.and_then(|store| view.blueprint.records.first_shard(store)).unwrap_or(0);
+        // A query can ask every shard, and only one of them has the stale row.
+        let has_row = |node: NodeId| {
+            matches!(view.blueprint.directory.seats[node.index()].post, NodeRole::Mysql { shard, .. }
+                if u32::from(first_shard) + shard == u32::from(done.shard) + 1)
+        };
+        let is_in_store = |node: NodeId| Some(view.part_of(node)) == store;
+        let in_store = || {
+            calls
+                .last_called(sample, |node| is_in_store(node) && has_row(node))
+                .or_else(|| calls.last_called(sample, is_in_store))
+        };
         let node = match done.served_by {
             ServedBy::Cache => calls.source(sample),
             _ => in_store().or(store.and_then(|store| view.nodes_of(store).next())).unwrap_or(done.endpoint),

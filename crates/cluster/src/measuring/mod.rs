@@ -25,6 +25,7 @@ mod operator;
 pub mod recorder_setup;
 pub mod replication;
 pub mod simulation;
+pub mod sql_history;
 pub mod stores;
 pub mod summary;
 pub mod tap;

@@ -18,7 +18,7 @@ pub(crate) fn recorder(scenario: &Scenario, blueprint: &Blueprint) -> Recorder {
         Some(service) => Recorder::of_service(service),
         None => {
             let later = blueprint.records.written_later(traffic.keys.len());
-            Recorder::of_rows(traffic.keys.len(), rows(blueprint), later)
+            Recorder::of_rows(traffic.keys.len() + traffic.keys.row_id_count(), rows(blueprint), later)
         }
     };
     for (place, aggregation) in blueprint.aggregations.iter().enumerate() {

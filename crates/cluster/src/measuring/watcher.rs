@@ -5,6 +5,7 @@ use super::counted_events::Views;
 use super::events::{Event, Happening};
 use super::harm::{Harm, Sample};
 use super::operations::is_about_operation;
+use super::sql_history::SqlHistory;
 use super::stores::StoreTally;
 use super::trouble::RootCause;
 use super::user_figures::UserTally;
@@ -204,6 +205,8 @@ pub(crate) struct Watcher {
     pub users: Vec<UserTally>,
     /// The figures of each named request. `None` if the workload names none.
     pub requests: Option<Box<NamedRequests>>,
+    /// The requests of SQL statements. `None` unless the design's tables keep rows.
+    pub sql: Option<Box<SqlHistory>>,
     pub blueprint: Rc<Blueprint>,
     pub recorder: Recorder,
     /// The counts of each part, by its index.
@@ -247,6 +250,7 @@ impl Watcher {
         Watcher {
             users: if users > 1 { vec![UserTally::new(); users] } else { Vec::new() },
             requests: blueprint.traffic.has_requests().then(Box::default),
+            sql: blueprint.traffic.keys.database().map(|_| Box::default()),
             answers: ClientAnswers::default(),
             harm: Harm::new(bucket),
             failed_at: vec![None; blueprint.design.parts.len()],
@@ -322,6 +326,9 @@ impl Watcher {
             }
             Output::Client(ClientEvent::Invoked { id, kind, key }) => {
                 self.recorder.invoked(kind, key, now);
+                if matches!(kind, OperationKind::Query | OperationKind::Execute) {
+                    self.sql.iter_mut().for_each(|sql| sql.invoked(id));
+                }
                 if kind == OperationKind::Delete && self.blueprint.records.is_judged(key) {
                     self.recorder.delete_invoked(id, key);
                 }
@@ -351,6 +358,7 @@ impl Watcher {
             Output::Client(ClientEvent::Concluded { done, has_writes }) => {
                 self.note_request(now, node, &done);
                 self.recorder.concluded(&done, has_writes, now);
+                self.sql.iter_mut().for_each(|sql| sql.ended.push((node, done)));
             }
             Output::Client(ClientEvent::Saw { value, .. }) => self.recorder.saw(value),
             Output::Client(ClientEvent::Completed(done)) => {
@@ -434,7 +442,7 @@ impl Watcher {
 
     /// Records a completed operation. `is_whole` is true for a whole request, and false for one step of a
     /// request.
-    fn ended(&mut self, now: SimTime, client: NodeId, mut done: Completed, is_whole: bool) {
+    pub(super) fn ended(&mut self, now: SimTime, client: NodeId, mut done: Completed, is_whole: bool) {
         let is_ok = done.outcome.is_ok();
         let lost = (is_ok && done.kind.is_write()).then(|| self.acknowledge(&done, now)).flatten();
         if let Some(writes) = self.writes.as_mut().filter(|_| is_ok && !done.kind.is_write()) {

@@ -127,6 +127,7 @@ impl Watcher {
                 }
             }
         }
+        self.read_notes(world);
         if let Some(requests) = &mut self.requests {
             self.reports.iter().for_each(|(_, report)| requests.observe(report, world.now()));
         }
@@ -149,6 +150,19 @@ impl Watcher {
         }
         if writes.ledger.has_news() || !writes.promotions.is_empty() {
             self.report_losses(world.now(), &|node| world.process(node).shard());
+        }
+    }
+
+    fn read_notes(&mut self, world: &mut World<Role>) {
+        if let Some(sql) = &mut self.sql {
+            let notes = world.take_notes();
+            notes
+                .iter()
+                .filter_map(|(_, note)| note.downcast_ref())
+                .for_each(|note| sql.observe(note, world.now()));
+            for (client, done) in std::mem::take(&mut sql.ended) {
+                self.sql_request_ended(world.now(), client, &done);
+            }
         }
     }
 

@@ -1,14 +1,34 @@
 //! The figures of a run's named requests and of its tables.
 
 use super::ClusterRun;
-use crate::building::tables::stored_gb;
+use crate::building::tables::{database_gb, stored_gb};
+use crate::script::{Runner, StatementResult};
 use faultline_engine::SimTime;
 use faultline_measure::named_requests::RequestTally;
+use faultline_rows::database::Database;
 use faultline_tables::catalog::Catalog;
 
 impl ClusterRun {
     pub fn catalog(&self) -> Option<&Catalog> {
         self.blueprint().traffic.keys.catalog()
+    }
+
+    /// Returns the design's database, if its tables keep rows.
+    pub fn database(&self) -> Option<&dyn Database> {
+        self.blueprint().traffic.keys.database()
+    }
+
+    /// Returns what a script's `sql` step has returned or written, or the error with which the server has refused it.
+    pub fn statement_result(&self, runner: &Runner, step: usize) -> Option<StatementResult> {
+        let Some(history) = &self.simulation.watcher.sql else { return runner.planned_result(step) };
+        let done = runner.results()[step].answer.as_ref()?.done;
+        let last = history.results.as_ref()?.get(&done.id)?;
+        (done.outcome.is_ok() || last.result.is_err()).then(|| StatementResult::of_answer(last))
+    }
+
+    /// Returns whether so many rows were read and written that the checkers have left some writes out.
+    pub fn has_unfollowed_rows(&self) -> bool {
+        self.simulation.watcher.sql.as_ref().is_some_and(|sql| sql.has_unfollowed_rows)
     }
 
     /// Returns the finished requests of one name, by its index in the workload.
@@ -32,6 +52,7 @@ impl ClusterRun {
     /// Returns the size of all tables and indexes on all nodes, in GB.
     pub fn tables_gb(&self) -> f64 {
         let tables = self.catalog().into_iter().flat_map(|catalog| &catalog.data.schema.tables);
-        tables.map(|table| stored_gb(&self.blueprint().design, table)).sum()
+        tables.map(|table| stored_gb(&self.blueprint().design, table)).sum::<f64>()
+            + database_gb(&self.blueprint().design, &self.blueprint().traffic)
     }
 }

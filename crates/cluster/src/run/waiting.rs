@@ -49,6 +49,15 @@ impl ClusterRun {
         self.drained.get_or_init(|| Rc::new(self.drain()))
     }
 
+    /// Returns a copy of the run without further requests, once those that wait have ended and `after` has passed.
+    pub fn idle_after(&self, after: SimDuration) -> ClusterRun {
+        let mut copy = if self.drained_from.is_some() { self.clone() } else { self.drain() };
+        copy.end = SimTime::MAX;
+        copy.stop_diagnosing();
+        copy.run_with_lifts(copy.world().now() + after);
+        copy
+    }
+
     /// Returns the time up to which requests have arrived: now, or for a drained copy the time when it was made.
     pub fn arrivals_until(&self) -> SimTime {
         self.drained_from.unwrap_or(self.world().now())
@@ -110,7 +119,7 @@ impl ClusterRun {
         copy
     }
 
-    fn run_with_lifts(&mut self, until: SimTime) {
+    pub(super) fn run_with_lifts(&mut self, until: SimTime) {
         while let Some((at, id)) = self.expected_lifts.first().copied().filter(|(at, _)| *at <= until) {
             self.run_until(at.max(self.world().now()));
             self.lift_fault(id);

@@ -94,6 +94,9 @@ impl Observer {
 
     /// Begins to follow a statement, and to watch rows that it writes.
     pub fn follow(&mut self, simulation: &Simulation, statement: OpenStatement, written: &[KeyId]) {
+        if simulation.watcher.sql.is_some() {
+            self.reader.watch_statement(statement.ids.clone());
+        }
         self.statements.push(statement);
         written.iter().for_each(|key| self.reader.watch(*key, true));
         for node in simulation.world().node_ids().filter(|_| !written.is_empty()) {
@@ -167,6 +170,14 @@ impl Observer {
 
     /// Records the state changes of `node`, and the messages that were sent since the last call.
     pub fn see_consequences(&mut self, simulation: &mut Simulation, node: Option<NodeId>) {
+        // The checkers get a statement's rows only after its client has reported the answer.
+        for happening in &mut self.happenings {
+            if let (ScriptEvent::Answered { answer, .. }, Some(history)) =
+                (happening, &simulation.watcher.sql)
+            {
+                answer.is_stale |= history.stale_requests.contains(&answer.done.id);
+            }
+        }
         node.into_iter().for_each(|node| self.inspect_node(simulation, node));
         for (from, to, message) in simulation.take_sends() {
             self.see_send(simulation, (from, to), &message);

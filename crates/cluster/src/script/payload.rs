@@ -33,6 +33,11 @@ impl PayloadReader {
         }
     }
 
+    /// Adds the operations of a statement on rows.
+    pub fn watch_statement(&mut self, ids: std::ops::Range<u64>) {
+        self.of_messages.statements.push(ids);
+    }
+
     /// Returns what a message says about the rows that a script tracks. `None` if it concerns none of them.
     pub fn read(
         &self,

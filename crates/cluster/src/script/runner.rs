@@ -131,8 +131,8 @@ impl Runner {
         let cast = Cast::new(scenario, script, blueprint);
         let focus = Focus {
             keys: cast.keys.iter().map(|(_, key)| *key).collect(),
-            operations: None,
             shows_raft: script.shows_raft,
+            ..Focus::default()
         };
         let results = vec![StepResult::default(); script.steps.len()];
         Runner { script: Rc::new(script.clone()), cast: Rc::new(cast), results, ..Runner::new(focus) }

@@ -4,6 +4,7 @@
 use super::moment::Answer;
 use crate::message::{Message, Output};
 use faultline_engine::NodeId;
+use faultline_rows::value::Value;
 use faultline_tables::catalog::Catalog;
 use faultline_tables::execution::Seed;
 use faultline_tables::plan::Change;
@@ -21,7 +22,7 @@ const WATCHED_MAX: usize = 3;
 #[derive(Clone)]
 pub(super) struct OpenStatement {
     client: NodeId,
-    ids: Range<u64>,
+    pub ids: Range<u64>,
     /// Whether the last statement is a `SELECT`.
     returns_rows: bool,
     /// The values that were returned, or else the rows that were written.
@@ -34,8 +35,10 @@ pub(super) struct OpenStatement {
 pub enum StatementResult {
     Rows {
         columns: Vec<String>,
-        rows: Vec<Vec<Option<i64>>>,
+        rows: Vec<Vec<Value>>,
     },
+    /// The server's error.
+    Failed(String),
     /// The numbers of written rows, and of written index entries and copies.
     Written {
         rows: usize,
@@ -69,13 +72,37 @@ impl OpenStatement {
         )
     }
 
+    /// Returns the statement of a database's request with `steps` steps, and the request that makes a client send it.
+    pub fn of_request(
+        request: usize,
+        steps: usize,
+        (client, id): (NodeId, OperationId),
+    ) -> (OpenStatement, ScriptedRequest) {
+        let request = Request { rows: request as u16, ..Request::point(id, OperationKind::Query, 0, 0) };
+        (
+            OpenStatement {
+                client,
+                ids: id.0..id.0 + steps as u64,
+                returns_rows: true,
+                returned: Vec::new(),
+                is_stale: false,
+            },
+            ScriptedRequest { request, reads_first: false, asks: None, is_batch: false },
+        )
+    }
+
     fn has(&self, id: OperationId) -> bool {
         self.ids.contains(&id.trunk().in_attempt(0).0)
     }
 
     /// Returns the key of the statement's call that a message is.
     pub fn key_in(&self, message: &Message) -> Option<KeyId> {
-        message.first_call().filter(|call| self.has(call.id)).map(|call| call.key)
+        message
+            .first_call()
+            .filter(|call| {
+                self.has(call.id) && !matches!(call.kind, OperationKind::Query | OperationKind::Execute)
+            })
+            .map(|call| call.key)
     }
 
     /// Takes a client's output. Returns `None` if it is about something else, and the answer once there is one.
@@ -138,6 +165,24 @@ impl StatementResult {
             );
             rows = join.finish(&catalog.data, last).into_iter().map(|(_, values)| values).collect();
         }
-        StatementResult::Rows { columns, rows }
+        let typed = |row: Vec<Option<i64>>| {
+            row.into_iter().map(|value| value.map_or(Value::Null, Value::Int)).collect()
+        };
+        StatementResult::Rows { columns, rows: rows.into_iter().map(typed).collect() }
+    }
+
+    pub(crate) fn of_answer(answer: &faultline_rows::answer::Answer) -> StatementResult {
+        match answer.result.as_ref().map(|output| (&output.columns, output)) {
+            Ok((Some(columns), output)) => StatementResult::Rows {
+                columns: columns.to_vec(),
+                rows: output.rows.iter().map(|row| row.to_vec()).collect(),
+            },
+            Ok((None, output)) => StatementResult::Written {
+                rows: output.affected.unwrap_or(0) as usize,
+                copies: 0,
+                has_inserts: false,
+            },
+            Err(error) => StatementResult::Failed(error.message.clone()),
+        }
     }
 }

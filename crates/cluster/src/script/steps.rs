@@ -66,7 +66,17 @@ impl Runner {
             self.cast.client(&asked.client).filter(|client| simulation.view().could_answer(*client))?;
         let process = simulation.view().node(client).client()?;
         let id = process.next_id;
-        let request = match simulation.blueprint().traffic.keys.catalog().zip(asked.statement()) {
+        let traffic = std::rc::Rc::clone(&simulation.blueprint().traffic);
+        let request = match traffic.keys.catalog().zip(asked.statement()) {
+            _ if let Some((database, _)) = traffic.keys.database().zip(asked.statement()) => {
+                let later = self.script.statements().filter(|(own, _)| *own >= step).count();
+                let index = database.source().requests.len() - later;
+                let (open, request) =
+                    OpenStatement::of_request(index, database.steps(index)?.len(), (client, id));
+                simulation.watcher.sql.as_mut()?.results.get_or_insert_default();
+                self.observer.follow(simulation, open, &[]);
+                request
+            }
             Some((catalog, _)) => {
                 let (open, request, written) =
                     OpenStatement::new(catalog, self.plan_of(catalog, step)?, (client, id));
@@ -89,8 +99,8 @@ impl Runner {
         Some(catalog.requests.len() + self.script.statements().position(|(own, _)| own == step)?)
     }
 
-    /// Returns what an `sql` step has returned or written, if it succeeded.
-    pub fn statement_result(&self, step: usize) -> Option<StatementResult> {
+    /// Returns what an `sql` step on tables without rows has returned or written.
+    pub(crate) fn planned_result(&self, step: usize) -> Option<StatementResult> {
         let (catalog, answer) = (self.cast.catalog.as_deref()?, self.results[step].answer.as_ref()?);
         let has_succeeded = matches!(answer.done.outcome, Outcome::Ok | Outcome::Failed(Cause::NoSuchRow));
         let plan = self.plan_of(catalog, step).filter(|_| has_succeeded)?;

@@ -171,11 +171,11 @@ pub fn sorted(rows: &Value) -> Vec<String> {
     rows
 }
 
-fn compare(shards: u32, splits: bool) {
+fn compare(shards: u32, splits: bool, more_tables: &str) {
     for (seed, (store, language)) in (0..6).zip(SQL.into_iter().cycle()) {
         let statements = statements(seed + 100 * u64::from(shards), language);
         let mut shell = Shell::seeded(language, shards, seed);
-        shell.rows(TABLES);
+        shell.rows(&format!("{TABLES}{more_tables}"));
         let expected = sqlite(&statements);
         assert!(
             list(&expected).iter().filter(|rows| sorted(rows).len() > 1).count() > 20,
@@ -207,15 +207,43 @@ fn compare(shards: u32, splits: bool) {
 
 #[test]
 fn one_shard_answers_as_sqlite_does() {
-    compare(1, false);
+    compare(1, false, "");
 }
 
 #[test]
 fn four_shards_answer_as_sqlite_does() {
-    compare(4, false);
+    compare(4, false, "");
 }
 
 #[test]
 fn a_split_changes_no_answer() {
-    compare(2, true);
+    compare(2, true, "");
+}
+
+#[test]
+fn global_indexes_change_no_answer() {
+    let indexes = "CREATE GLOBAL INDEX by_a ON t (a); CREATE GLOBAL INDEX by_b ON u (b, a);";
+    compare(4, false, indexes);
+    compare(2, true, indexes);
+}
+
+#[test]
+fn a_global_index_is_unique_across_shards_and_follows_its_table() {
+    for (_, language) in SQL {
+        let mut shell = Shell::seeded(language, 4, 1);
+        shell.rows("CREATE TABLE t (id INT PRIMARY KEY, a INT); INSERT INTO t VALUES (1, 10), (2, 20), (3, NULL), (4, 40);");
+        shell.rows("CREATE UNIQUE GLOBAL INDEX by_a ON t (a); UPDATE t SET a = 21 WHERE a = 20; DELETE FROM t WHERE id = 4;");
+        let entries = |shell: &mut Shell| sorted(&shell.rows("SELECT * FROM by_a"));
+        let refused = (5..12).map(|id| format!("INSERT INTO t VALUES ({id}, 10)"));
+        for statement in
+            refused.chain(["DROP TABLE by_a", "ALTER TABLE t RENAME COLUMN a TO b"].map(String::from))
+        {
+            assert!(shell.run(&statement)[0].get("error").is_some(), "{statement}");
+        }
+        assert_eq!(entries(&mut shell), ["[10,1]", "[21,2]"]);
+        assert_eq!(sorted(&shell.rows("SELECT id FROM t")), ["[1]", "[2]", "[3]"]);
+        shell.rows("TRUNCATE TABLE t");
+        assert_eq!(entries(&mut shell), [""; 0]);
+        shell.rows("DROP TABLE t; CREATE TABLE by_a (id INT);");
+    }
 }

@@ -34,6 +34,11 @@ impl<P: Process> World<P> {
         reports.append(&mut self.kernel.reports);
     }
 
+    /// Takes the [notes](crate::Context::note) of an event whose reports include [`Report::Noted`].
+    pub fn take_notes(&mut self) -> Vec<(NodeId, std::rc::Rc<dyn std::any::Any>)> {
+        std::mem::take(&mut self.kernel.notes)
+    }
+
     /// Processes the next event if it is not later than `until`, and returns whether there was one.
     #[inline]
     pub fn step_until(

@@ -68,7 +68,7 @@ impl Application {
         let Some(shedding) = self.settings.shedding.as_ref().filter(|_| self.is_shedding()) else {
             return false;
         };
-        let writes = steps.map_or(request.needs_primary(), |steps| steps.writes().next().is_some());
+        let writes = steps.map_or(request.needs_primary(), |steps| steps.has_writes());
         let client = request.id.trunk().client();
         if shedding.clients.is_empty() {
             !writes
@@ -108,6 +108,7 @@ impl Application {
 
     pub(super) fn begin<P: FrontHost>(&mut self, (client, request, steps): Arrival, ctx: &mut Context<P>) {
         let first = match steps {
+            Some(steps) if steps.sql().is_some() => return self.begin_sql(client, steps, ctx),
             Some(Steps(operations, Some(program))) => {
                 return self.begin_program(client, Steps(operations, None), program, ctx);
             }

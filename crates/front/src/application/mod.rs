@@ -53,6 +53,7 @@ mod publishing;
 mod routing;
 mod saga;
 mod sides;
+mod sql;
 mod statements;
 mod timers;
 
@@ -76,6 +77,7 @@ use faultline_workload::operation::{
     Cause, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response, Selected, ServedBy,
 };
 use faultline_workload::route::{Route, Topology};
+use faultline_workload::statement::{Answered, Statement};
 use faultline_workload::steps::{Stepped, Steps};
 use faultline_workload::transaction::TransactionId;
 use sides::Reply;
@@ -164,6 +166,7 @@ pub struct Application {
     tasks: Table<Task>,
     multi_step: MultiStepRequests,
     executions: BTreeMap<OperationId, program::Execution>,
+    sql_requests: BTreeMap<OperationId, sql::Running>,
     /// Number of requests that wait for a timer or the disk while executing their instructions, and so have
     /// no task.
     paused: usize,
@@ -187,6 +190,8 @@ pub struct Application {
     selected: Option<Selected>,
     /// The per-shard results of the response being handled, if it answers a multi-shard commit.
     stepped: Option<Stepped>,
+    /// The answer to a SQL statement, while it is being handled.
+    answered: Option<Answered>,
     called: Vec<CalleeState>,
     publishers: Publishers,
     spreading: counting::Spreading,
@@ -232,11 +237,13 @@ impl Application {
             reported_busy: None,
             errors: 0.0,
             executions: BTreeMap::new(),
+            sql_requests: BTreeMap::new(),
             paused: 0,
             pins: BTreeMap::new(),
             batches: BTreeMap::new(),
             selected: None,
             stepped: None,
+            answered: None,
             called: settings.callees.iter().enumerate().map(called).collect(),
             calls: PendingTable::new(
                 settings.timeout,
@@ -441,8 +448,12 @@ impl Application {
             request.precondition = Precondition::None;
         }
         let route = &mut self.called[usize::from(place)].route;
+        let statement = task.program.and_then(|program| self.sql_requests.get(&program)?.call.clone());
         match self.batches.get(&id) {
             Some(batch) => route.send_batch(endpoint, batch, ctx),
+            None if let Some(call) = statement => {
+                route.send_statement(endpoint, Statement { request, call }, ctx)
+            }
             None => route.send(endpoint, request, ctx),
         }
         self.pin(id, usize::from(place), endpoint);
@@ -577,7 +588,7 @@ impl Application {
     fn failed<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         task.call = None;
-        let is_write = task.request.is_write();
+        let is_write = task.request.is_write() || task.request.kind == OperationKind::Execute;
         task.may_be_done |= is_write && matches!(outcome, Outcome::Unknown(_));
         if let Some(retries) = &self.settings.retries
             && task.request.transaction.is_none()
@@ -613,6 +624,9 @@ impl Application {
         self.batches.remove(&id);
         let stepped = self.stepped.take_if(|stepped| stepped.id() == id);
         if let Some(program) = task.program {
+            if self.sql_requests.contains_key(&program) {
+                return self.sql_call_ended(program, &task.request, response, ctx);
+            }
             let only = [response];
             return self.call_ended(
                 program,

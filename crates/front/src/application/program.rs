@@ -490,7 +490,7 @@ impl Application {
 
     /// Returns the backoff before retrying a transaction that ended with `outcome`, or `None` if it must not
     /// be retried.
-    fn wait_before<P: FrontHost>(
+    pub(super) fn wait_before<P: FrontHost>(
         &mut self,
         attempt: u8,
         outcome: Outcome,
@@ -518,7 +518,9 @@ impl Application {
 
     pub(super) fn resume<P: FrontHost>(&mut self, id: OperationId, ctx: &mut Context<P>) {
         self.paused -= 1;
-        if self.executions[&id].saga.is_in_doubt {
+        if self.sql_requests.contains_key(&id) {
+            self.advance_sql(id, ctx)
+        } else if self.executions[&id].saga.is_in_doubt {
             self.ask_for_status(id, ctx)
         } else {
             self.advance(id, ctx)

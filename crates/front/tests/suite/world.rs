@@ -24,6 +24,7 @@ use faultline_workload::operation::{
     KeyId, OperationId, OperationKind, Request, Response, Selected, Versioned,
 };
 use faultline_workload::route::{Topology, Way};
+use faultline_workload::statement::Statement;
 use faultline_workload::steps::{Stepped, Steps};
 use std::rc::Rc;
 
@@ -67,7 +68,7 @@ conversions! { Packet:
     Response => Packet::Response,
     FrontMessage => Packet::Front,
     FeedMessage => Packet::Feed,
-    Heartbeat | Selected | Steps | Stepped | FrontEvent | SagaRecord | JournalRecord => |_| Packet::Unused,
+    Heartbeat | Selected | Steps | Stepped | Statement | FrontEvent | SagaRecord | JournalRecord => |_| Packet::Unused,
     LogMessage | LogEvent | LogRecord => |_| Packet::Unused,
 }
 conversions!(Wake: FrontTimer => Wake::Timer, FrontToken => Wake::Token, LogTimer | LogToken => |_| Wake::Unused);

@@ -86,6 +86,18 @@ impl Clauses {
         ["SELECT", "INSERT", "UPDATE", "DELETE"].iter().any(|verb| has_word(&self.plain, verb))
     }
 
+    /// Returns whether an insert goes on without an error when its key is taken.
+    pub fn tolerates_duplicates(&self) -> bool {
+        self.guard.starts_with("ON ") || has_word(&self.plain, "IGNORE")
+    }
+
+    /// Returns whether it ends with an `IF` that no store takes: a SQL database has none, and a ring needs conditions.
+    pub fn has_invalid_condition(&self, is_on_ring: bool) -> bool {
+        let is_valid =
+            |own: &str| matches!(own, "EXISTS" | "NOT EXISTS") || sides(own).is_some() || has_word(own, "IN");
+        self.guard.strip_prefix("IF ").is_some_and(|all| !is_on_ring || !all.split(" AND ").all(is_valid))
+    }
+
     pub fn locks(&self) -> bool {
         self.guard.starts_with("FOR UPDATE")
     }

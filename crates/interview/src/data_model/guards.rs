@@ -4,8 +4,8 @@
 //! `AND balance + :amount >= 0`. It does not change which rows a statement touches, so the simulator runs the statement
 //! without it.
 
-use super::clauses::{Clauses, has_word, split, writes_in_one_transaction};
-use super::facts::unique_keys;
+use super::clauses::{Clauses, split, writes_in_one_transaction};
+use super::facts::{names, unique_keys};
 use super::matching::Match;
 use super::meaning::{Meaning, Verb, Written};
 use super::{Finding, Mistake};
@@ -40,7 +40,12 @@ impl Match<'_> {
         let is_keyed = |(written, clauses): &(&Written, &Clauses)| {
             written.verb == Verb::Insert && self.refuses(written, clauses)
         };
-        if request.exclusive
+        if let Some(invalid) = clauses.iter().find(|own| own.has_invalid_condition(is_on_ring)) {
+            Some((
+                Mistake::Incomplete,
+                text!("model.invalid-condition", name, clause = invalid.guard, is_on_ring),
+            ))
+        } else if request.exclusive
             && !is_locked
             && !decisive.any(|(written, clauses)| self.refuses(written, clauses))
         {
@@ -65,7 +70,7 @@ impl Match<'_> {
             Verb::Insert if table.store == Store::Ring => {
                 clauses.guard == "IF NOT EXISTS" && self.has_natural_key(table)
             }
-            Verb::Insert => !has_word(&clauses.guard, "UPDATE") && self.has_natural_key(table),
+            Verb::Insert => !clauses.tolerates_duplicates() && self.has_natural_key(table),
             Verb::Delete => false,
         }
     }
@@ -73,8 +78,18 @@ impl Match<'_> {
     /// Returns whether a table has a unique key in which two callers collide. A generated key is new to every caller.
     fn has_natural_key(&self, table: &Table) -> bool {
         let natural = self.facts.grain(table).map(|fact| unique_keys(fact).split_off(1)).unwrap_or_default();
-        unique_keys(table)
+        // A shard checks a local key only among its own rows.
+        let is_enforced = |columns: &[usize]| {
+            table.store == Store::Unsharded || table.shard_key.iter().all(|own| columns.contains(own))
+        };
+        let unique = table
+            .indexes
             .iter()
+            .filter(|index| index.is_unique && (index.is_global || is_enforced(&index.columns)));
+        let keys = unique
+            .map(|index| &index.columns)
+            .chain(is_enforced(&table.primary_key).then_some(&table.primary_key));
+        keys.map(|key| names(table, key))
             .any(|key| natural.iter().any(|all| key.iter().all(|name| all.contains(name))))
     }
 

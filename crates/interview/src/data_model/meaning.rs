@@ -162,7 +162,7 @@ impl Meaning {
             }
             let returned =
                 statement.output.columns.iter().filter_map(|(_, item)| item_name(data, statement, *item));
-            let returned = Vec::from_iter(returned);
+            let returned = Vec::from_iter(returned.filter(|_| statement.output.limit != Some(0)));
             meaning.returned.extend(returned.iter().cloned());
             if is_one {
                 learned.extend(returned);

@@ -97,7 +97,7 @@ impl ModelReview {
         let chosen = stores.iter().find(|(key, _)| Some(key) == answer.store.as_ref());
         let (key, title) = chosen.or(stores.first()).ok_or(text!("model.no-store"))?;
         let store = &drawing["parts"][key];
-        let kind = DesignModel::of(&scenario(task, answer, store, ""), 0).stores[0].store;
+        let kind = DesignModel::of_sizes(&scenario(task, answer, store, ""), 0).stores[0].store;
         (self.store, self.is_unsharded) = (title.clone(), kind == Store::Unsharded);
         let mut schema = read_tables(&answer.tables, kind).map_err(|error| error.to_string())?.schema;
         if schema.tables.is_empty() {
@@ -111,7 +111,7 @@ impl ModelReview {
             return Err(why);
         }
         let tables = print::tables(&schema, 0);
-        let model = DesignModel::of(&scenario(task, answer, store, &tables), 0);
+        let model = DesignModel::of_sizes(&scenario(task, answer, store, &tables), 0);
         let data = model.tables.as_ref().map_err(|(_, error)| error.message.clone())?;
         let has_wrong_key = !findings.is_empty();
         self.findings = findings;

@@ -256,6 +256,14 @@ fn a_wallet_needs_a_transaction_a_relative_update_and_a_unique_transfer() {
         (vec![("BEGIN;", ""), ("; COMMIT", "")], Some(Mistake::NotAtomic)),
         (vec![absolute, ("BEGIN;", &early_lock)], Some(Mistake::NotAtomic)),
         (vec![("UNIQUE (", "KEY (")], Some(Mistake::KeyNotUnique)),
+        (vec![(":amount); COMMIT", ":amount) ON CONFLICT DO NOTHING; COMMIT")], Some(Mistake::KeyNotUnique)),
+        (vec![("INSERT INTO", "INSERT IGNORE INTO")], Some(Mistake::KeyNotUnique)),
+        (vec![("= :account; INSERT", "= :account IF banana banana; INSERT")], Some(Mistake::Incomplete)),
+        (
+            vec![("accounts WHERE account_id = ?", "accounts WHERE account_id = ? LIMIT 0")],
+            Some(Mistake::Incomplete),
+        ),
+        (vec![("BEGIN;", "BEGIN TRANSACTION;")], None),
     ] {
         let edited = edits.iter().fold(sound.as_sql(), |text, (old, new)| text.replace(old, new));
         assert_ne!(edited, sound.as_sql());
@@ -380,5 +388,22 @@ fn all_content_samples_of_data_models_are_judged_as_stated() {
             "{}",
             question.name
         );
+    }
+}
+
+#[test]
+fn a_unique_key_guards_a_seat_only_if_one_shard_sees_both_buyers() {
+    let task = Question::parse(include_str!("../../../../static/interviews/booking-seats.json"))
+        .unwrap()
+        .data_model
+        .unwrap();
+    let sound = task.samples[0].answer(&task).as_sql().replace(" AND version = ?", "");
+    let (head, tail) = sound.rsplit_once("SHARD KEY (concert_id)").unwrap();
+    for (shard_key, is_race) in [("concert_id", false), ("buyer_id", true)] {
+        let answer = ModelAnswer::from_sql(&format!("{head}SHARD KEY ({shard_key}){tail}"));
+        let review =
+            ModelReview::of(&task, &answer, &json!({"parts": {"store": {"database": {"hash_shards": 4}}}}));
+        let found = Results::default().settle(|results| review.mistakes(&task, results));
+        assert_eq!(found.iter().any(|(mistake, _)| *mistake == Mistake::Race), is_race, "{found:?}");
     }
 }

@@ -88,7 +88,7 @@ impl WriteLedger {
             Report::Adds { key, id, basis } if self.plan.home_of(key).order.builds_upon_reads() => {
                 self.sources.builds_upon(key, id, basis, true, now);
             }
-            Report::Adds { .. } | Report::Added { .. } | Report::Summing(_) => {}
+            Report::Adds { .. } | Report::Added { .. } | Report::Summing(_) | Report::Noted => {}
             Report::WinsTie { id, is_delete } => {
                 self.sources.wins_tie(
                     id,

@@ -46,11 +46,11 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             }
         }
         Message::Statement(statement) => on_statement(role, from, *statement, ctx),
-        Message::Answered(answered) => {
-            if let Role::Client(client) = role {
-                client.on_answered(answered, ctx);
-            }
-        }
+        Message::Answered(answered) => match role {
+            Role::Client(client) => client.on_answered(answered, ctx),
+            Role::Service(service) => service.on_answered(from, answered, ctx),
+            _ => {}
+        },
         Message::Got(got) => {
             if let Role::Client(client) = role {
                 client.on_got(&got, ctx);

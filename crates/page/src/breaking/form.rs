@@ -79,7 +79,7 @@ impl Form {
                 }
             }
             Change::Promise(promise) => {
-                match self.promises.iter().position(|own| own.name() == promise.name()) {
+                match self.promises.iter().position(|own| is_same(*own, promise)) {
                     Some(place) => drop(self.promises.remove(place)),
                     None => self.promises.push(promise),
                 }
@@ -138,11 +138,12 @@ impl Form {
                 act,
             )
         });
-        let fitting = Promise::ALL
-            .into_iter()
+        let rules = self.scenario.checks.promised().filter(|own| matches!(own, Promise::NoRows { .. }));
+        let fitting = rules
+            .chain(Promise::ALL)
             .filter(|promise| misfit(*promise, &design, &self.scenario.workload).is_none());
         let promises = fitting.map(|promise| {
-            let own = self.promises.iter().find(|own| own.name() == promise.name());
+            let own = self.promises.iter().find(|own| is_same(**own, promise));
             chip(own.unwrap_or(&promise).describe(), own.is_some(), Change::Promise(promise), act)
         });
         let about = |promise: &Promise| {
@@ -265,7 +266,13 @@ fn meaning(promise: Promise) -> &'static str {
         Promise::TotalUnchanged => text!("break.means.total"),
         Promise::NeverNegative => text!("break.means.not-negative"),
         Promise::EachEffectOnce => text!("break.means.once"),
+        Promise::NoRows { .. } => text!("break.means.no-rows"),
     }
+}
+
+/// Returns whether two promises differ at most in their limits.
+fn is_same(one: Promise, other: Promise) -> bool {
+    one.with_limit(0.0) == other.with_limit(0.0)
 }
 
 fn group(title: &'static str, chips: Vec<Html>) -> Html {

@@ -93,8 +93,7 @@ impl Component for Listing {
                 self.pause = Some(Timeout::new(PAUSE_MS, move || link.send_message(Act::Apply)));
             }
             Act::Apply => {
-                let is_runnable = self.model.is_valid()
-                    && self.model.data().is_some_and(|data| !data.schema.tables.is_empty());
+                let is_runnable = self.model.is_valid() && self.model.has_tables();
                 if self.pause.take().is_some() && is_runnable && self.scenario != props.scenario {
                     props.change.emit(self.scenario.to_string());
                 }

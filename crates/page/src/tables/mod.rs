@@ -1,6 +1,6 @@
 //! *Tables*: a store's tables as text or as a form, and what each named request costs in each design.
 //!
-//! The dialog edits its own copy of the scenario, and plans it after every keystroke. It hands that copy to the board
+//! The dialog edits its own copy of the scenario, and plans it as it is typed. It hands that copy to the board
 //! when typing pauses and the text is valid, or when a field loses the focus. [`store`] is its left side, with the
 //! [`form`]; [`requests`] compares the designs, and [`request`] shows the chosen one. [`in_figure`] is the short
 //! form for lessons and walkthroughs.
@@ -30,6 +30,8 @@ pub use in_figure::FigureTables;
 
 /// How long typing has to pause until the run restarts with the new text, in ms.
 const PAUSE_MS: u32 = 900;
+/// How long typing in the tables has to pause until their rows are generated again, in ms.
+const PLAN_MS: u32 = 250;
 /// How often the figures of the run are fetched, in ms.
 const REFRESH_MS: u32 = 500;
 
@@ -65,6 +67,7 @@ enum Act {
     Choose(usize, String),
     TypeTables(String),
     TypeStatements(String),
+    TypeRules(String),
     /// Gives the other designs the chosen request's statements.
     ShareStatements,
     SetShards(String),
@@ -77,6 +80,8 @@ enum Act {
     RemoveRequest,
     /// Adds a design with the chosen request's cure of this index.
     Cure(usize),
+    /// Plans the tables that were typed.
+    Plan,
     /// Hands the edits to the board.
     Apply,
     Close,
@@ -85,10 +90,12 @@ enum Act {
 struct Tables {
     act: Callback<Act>,
     scenario: Rc<Value>,
-    /// The model of each design, with the design and the requests from which it was made.
-    models: Vec<([Value; 2], Rc<DesignModel>)>,
+    /// The model of each design, with the parts of the scenario from which it was made.
+    models: Vec<([Value; 3], Rc<DesignModel>)>,
     store: StoreId,
     chosen: Option<String>,
+    /// The request that was added last, with the design in which it was added. All designs get its statements.
+    added: Option<(usize, String)>,
     shows_form: bool,
     /// Whether the board lacks some edits.
     is_edited: bool,
@@ -116,6 +123,7 @@ impl Component for Tables {
             models: Vec::new(),
             store: props.store.clone(),
             chosen: None,
+            added: None,
             shows_form: false,
             is_edited: false,
             notice: None,
@@ -136,10 +144,13 @@ impl Component for Tables {
 
     fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
         let props = context.props();
-        let (is_typed, is_closing) =
-            (matches!(act, Act::TypeTables(_) | Act::TypeStatements(_)), matches!(act, Act::Close));
+        let is_typed = matches!(act, Act::Plan | Act::TypeStatements(_) | Act::TypeRules(_));
+        let (plans_later, is_closing) = (matches!(act, Act::TypeTables(_)), matches!(act, Act::Close));
         if !matches!(act, Act::Apply) {
             self.notice = None;
+        }
+        if !plans_later {
+            self.plan();
         }
         let mut scenario = (*self.scenario).clone();
         match self.perform(act, &mut scenario, props.owns_requests) {
@@ -149,11 +160,17 @@ impl Component for Tables {
             Ok(()) => {}
             Err(why) => self.notice = Some((why, true)),
         }
+        if plans_later {
+            let act = self.act.clone();
+            self.pause = Some(Timeout::new(PLAN_MS, move || act.emit(Act::Plan)));
+            return true;
+        }
         self.plan();
         self.pause = None;
         if !is_typed {
             self.apply(props);
-        } else if self.model().is_valid() {
+        } else if self.model().is_valid() && self.model().rule_error(&tables::rules(&self.scenario)).is_none()
+        {
             let act = self.act.clone();
             self.pause = Some(Timeout::new(PAUSE_MS, move || act.emit(Act::Apply)));
         }
@@ -161,6 +178,19 @@ impl Component for Tables {
             props.close.emit(());
         }
         true
+    }
+
+    fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        // Below a long list of requests, the error in a statement would be out of sight.
+        let document = gloo::utils::document();
+        if document.active_element().is_some_and(|field| field.id() == "tables-statements")
+            && let Ok(Some(error)) = document.query_selector(".tables-request .refused:not([data-shown])")
+        {
+            let options = web_sys::ScrollIntoViewOptions::new();
+            options.set_block(web_sys::ScrollLogicalPosition::Nearest);
+            error.scroll_into_view_with_scroll_into_view_options(&options);
+            let _ = error.set_attribute("data-shown", "");
+        }
     }
 
     fn view(&self, context: &Context<Self>) -> Html {
@@ -198,8 +228,10 @@ impl Tables {
     fn plan(&mut self) {
         let (scenario, old) = (&*self.scenario, std::mem::take(&mut self.models));
         for cluster in 0..scenario["clusters"].as_array().map_or(0, Vec::len).max(1) {
-            let inputs = [scenario["clusters"][cluster].clone(), scenario["workload"]["requests"].clone()];
-            let known = old.iter().find(|(own, _)| *own == inputs).map(|(_, model)| model.clone());
+            // Whether tables keep rows depends on all designs, and on the rules.
+            let inputs = [&scenario["clusters"], &scenario["workload"]["requests"], &scenario["checks"]]
+                .map(Value::clone);
+            let known = old.get(cluster).filter(|(own, _)| *own == inputs).map(|(_, model)| model.clone());
             self.models.push((inputs, known.unwrap_or_else(|| Rc::new(DesignModel::of(scenario, cluster)))));
         }
         self.store.cluster = self.store.cluster.min(self.models.len() - 1);
@@ -246,7 +278,15 @@ impl Tables {
                 if owns_requests {
                     tables::match_plain_step(scenario, &name, &text);
                 }
+                let texts = [text];
+                self.added.take_if(|(cluster, own)| *own == name && *cluster != self.store.cluster);
+                if self.added.as_ref().is_some_and(|(_, own)| *own == name)
+                    && self.models.iter().all(|(_, own)| own.can_plan(&texts))
+                {
+                    tables::share_statements(scenario, &name, &texts);
+                }
             }
+            Act::TypeRules(text) => tables::set_rules(scenario, &text),
             Act::ShareStatements => {
                 if let Some(request) = model.request(&name) {
                     tables::share_statements(scenario, &name, &request.texts);
@@ -258,7 +298,7 @@ impl Tables {
                 tables::set_tables(scenario, &self.store, example);
             }
             Act::AddTable => {
-                if let Some((data, (part, store))) = model.data().zip(self.shown_store()) {
+                if let Some((data, (part, store))) = model.data_for_form().zip(self.shown_store()) {
                     tables::set_tables(
                         scenario,
                         &self.store,
@@ -267,7 +307,7 @@ impl Tables {
                 }
             }
             Act::EditTable(table, edit) => {
-                let Some(data) = model.data() else { return Ok(()) };
+                let Some(data) = model.data_for_form() else { return Ok(()) };
                 tables::set_tables(scenario, &self.store, &edited(&data.schema, table, edit)?);
                 DesignModel::of(scenario, self.store.cluster).tables.map_err(|(_, error)| error.message)?;
             }
@@ -275,13 +315,22 @@ impl Tables {
                 self.chosen = Some(
                     tables::add_request(scenario, &self.store).ok_or(text!("tables.request-needs-table"))?,
                 );
+                self.added = self.chosen.clone().map(|name| (self.store.cluster, name));
             }
-            Act::RenameRequest(typed) => self.chosen = Some(tables::rename_request(scenario, &name, &typed)?),
+            Act::RenameRequest(typed) => {
+                let new = tables::rename_request(scenario, &name, &typed)?;
+                self.added
+                    .iter_mut()
+                    .filter(|(_, own)| *own == name)
+                    .for_each(|(_, own)| own.clone_from(&new));
+                self.chosen = Some(new);
+            }
             Act::SetShare(typed) => tables::set_share(scenario, &name, &typed)?,
             Act::RemoveRequest => tables::remove_request(scenario, &name),
             Act::Cure(index) => {
                 let cures = model.request(&name).map(|request| model.cures(request)).unwrap_or_default();
                 let Some(cure) = cures.get(index) else { return Ok(()) };
+                self.added = None;
                 if model.is_valid() {
                     self.store = tables::add_cured_design(scenario, self.store.cluster, &name, cure)?;
                 } else {
@@ -290,7 +339,7 @@ impl Tables {
                     tables::apply_cure(scenario, &self.store, &name, cure);
                 }
             }
-            Act::Apply | Act::Close => {}
+            Act::Plan | Act::Apply | Act::Close => {}
         }
         Ok(())
     }

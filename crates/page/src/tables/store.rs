@@ -42,30 +42,44 @@ impl Tables {
         };
         let (label, text) = (text!("tables.shards").to_string(), store.shards.0.len().to_string());
         let shards = NameField { class: "", label, hint: "", text, done: self.act.reform(Act::SetShards) };
-        let skipped = store.skipped();
-        let scale = model.data().map(|data| data.scale.0).filter(|scale| *scale > 1);
+        let (skipped, unchecked) = (model.skipped(store), model.unchecked_keys());
+        let scale = Some(model.scale()).filter(|scale| *scale > 1);
+        let rules = faultline_board::tables::rules(&self.scenario);
+        let rule_error = model.rule_error(&rules);
         let simplified = text!("tables.simplified", is_scaled = scale.is_some())
             + &scale.map(crate::number::count).unwrap_or_default();
         html! {
             <section class={classes!("tables-store", hue)} aria-label={text!("tables.of", part = store.title)}>
                 <div class="tables-line">
                     { self.store_list() }
-                    <span class="tables-modes">{ mode(text!("tables.as-text"), false) }{ mode(text!("tables.as-form"), true) }</span>
+                    if model.data_for_form().is_some() || model.database.is_none() {
+                        <span class="tables-modes">{ mode(text!("tables.as-text"), false) }{ mode(text!("tables.as-form"), true) }</span>
+                    }
                 </div>
                 <div class="tables-placement">
                     if store.store != Store::Ring { <label>{ name_field(format!("shards-{}-{}", self.store.cluster, store.key), shards) }{ text!("tables.shards") }</label> }
                     <p class="hint">{ placement(store) }</p>
                 </div>
-                if let Some(data) = model.data().filter(|_| self.shows_form) {
+                if let Some(data) = model.data_for_form().filter(|_| self.shows_form) {
                     { self.form(&data.schema, part) }
                 } else {
-                    { self.sql_field(("tables-text", text!("tables.of", part = store.title)), store.text.clone(), error.is_some(), Act::TypeTables) }
+                    { self.sql_field(("tables-text", text!("tables.of", part = store.title)), faultline_board::tables::tables_of(&self.scenario, &self.store).to_string(), error.is_some(), Act::TypeTables) }
                     if store.text.trim().is_empty() {
                         <p class="hint">{ text!("tables.paste", is_ring = store.store == Store::Ring) }</p>
                         <div><button onclick={self.act.reform(|_| Act::UseExample)}>{ text!("tables.example") }</button></div>
                     }
                 }
                 if let Some(error) = error { <p class="tables-notice refused" role="alert">{ error }</p> }
+                if let Some(why) = &model.without_rows { <p class="hint">{ text!("tables.without-rows", why) }</p> }
+                if props.owns_requests && (model.database.is_some() || !rules.is_empty()) {
+                    <details class="tables-rules" open={!rules.is_empty()}>
+                        <summary>{ text!("tables.rules") }</summary>
+                        <p class="hint">{ text!("tables.rules.about") }</p>
+                        { self.sql_field(("tables-rules", text!("tables.rules").to_string()), rules.join("\n"), rule_error.is_some(), Act::TypeRules) }
+                        if let Some(error) = rule_error { <p class="tables-notice refused" role="alert">{ error }</p> }
+                    </details>
+                }
+                { list(text!("tables.rows.across", count = unchecked.len()), unchecked) }
                 { list(text!("tables.skipped", count = skipped.len()), skipped) }
                 { list(text!("tables.syntax").to_string(), syntax(store.store)) }
                 { list(simplified, model.simplifications()) }

@@ -3,8 +3,10 @@
 use super::reports::{self, is_for_reports};
 use super::{Worker, resume};
 use crate::in_later_part;
+use faultline_scenario::database;
 use faultline_session::driver::extensions::Extensions;
 use faultline_session::driver::{Driver, TrafficReader};
+use faultline_session::link::ShareLink;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use std::cell::RefCell;
@@ -17,6 +19,7 @@ pub enum Code {
     Extensions,
     Reports,
     TrafficReader,
+    Sql,
 }
 
 in_later_part! {
@@ -33,12 +36,37 @@ in_later_part! {
     }
 }
 
-/// Returns the code that a request needs, and that the worker lacks.
-pub fn missing(worker: &Worker, request: &ToWorker) -> Vec<Code> {
+in_later_part! {
+    sql,
+    fn link_sql_engine() -> Result<(), SplitLoaderError> {
+        database::link_engine();
+        Ok(())
+    }
+}
+
+/// Returns whether a request has a scenario with tables. Scenarios travel as JSON text, unless they are in a link.
+pub fn has_tables(request: &ToWorker, bytes: &[u8]) -> bool {
+    match request {
+        ToWorker::OpenLink { link, .. } => {
+            ShareLink::decode(link).is_ok_and(|link| database::has_tables(&link.scenario))
+        }
+        ToWorker::Speak { .. } => false,
+        _ => {
+            let text = String::from_utf8_lossy(bytes);
+            text.split("\"tables\"")
+                .skip(1)
+                .any(|rest| !rest.trim_start_matches([':', ' ']).starts_with("\"\""))
+        }
+    }
+}
+
+/// Returns the code that a request needs, and that the worker lacks. `bytes` is the request as it has arrived.
+pub fn missing(worker: &Worker, request: &ToWorker, bytes: &[u8]) -> Vec<Code> {
     let all = [
         (!worker.driver.has_extensions() && Driver::needs_extensions(request), Code::Extensions),
         (worker.reports.is_none() && is_for_reports(request), Code::Reports),
         (!worker.has_traffic_reader && Driver::needs_traffic_reader(request), Code::TrafficReader),
+        (!database::has_engine() && has_tables(request, bytes), Code::Sql),
     ];
     all.into_iter().filter_map(|(is_missing, code)| is_missing.then_some(code)).collect()
 }
@@ -82,6 +110,7 @@ async fn load(owner: &RefCell<Worker>, code: Code) -> Result<(), SplitLoaderErro
             let extensions = extensions().await?;
             owner.borrow_mut().driver.set_extensions(extensions);
         }
+        Code::Sql => link_sql_engine().await?,
         Code::Reports => {
             let reports = reports::load().await?;
             owner.borrow_mut().reports = Some(reports);

@@ -112,10 +112,19 @@ fn resume(owner: &Rc<RefCell<Worker>>) {
             Ok(ToWorker::PrepareTraces) => {
                 wasm_bindgen_futures::spawn_local(async { drop(reports::load().await) });
             }
-            Ok(request) if !has_waited && !loading::missing(&worker, &request).is_empty() => {
+            Ok(ref request)
+                if !has_waited && let missing @ [_, ..] = &loading::missing(&worker, request, &bytes)[..] =>
+            {
+                loading::load_and_resume(owner.clone(), missing.to_vec());
                 worker.waiting.push_front(bytes);
                 worker.is_loading = true;
-                loading::load_and_resume(owner.clone(), loading::missing(&worker, &request));
+            }
+            Ok(request)
+                if has_waited
+                    && !faultline_scenario::database::has_engine()
+                    && loading::has_tables(&request, &bytes) =>
+            {
+                worker.refuse(text!("worker.part-not-loaded"))
             }
             Ok(request) => {
                 loading::prefetch(owner, &mut worker, &request);

@@ -9,7 +9,6 @@ pub mod tokens;
 use crate::QueryError;
 use faultline_setting::shortened;
 use faultline_texts_core::text;
-use statements::Verb;
 use tokens::{Kind, Token};
 use winnow::Parser;
 use winnow::combinator::{opt, preceded, repeat, separated};
@@ -47,23 +46,6 @@ impl From<QueryError> for Failure {
     fn from(error: QueryError) -> Failure {
         Failure::Wrong(error)
     }
-}
-
-/// What is known of a statement without its tables.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StatementOutline {
-    pub tables: Vec<String>,
-    pub is_write: bool,
-}
-
-/// Parses the statements of a text, and returns the outline of each one that reads or writes rows.
-pub fn outline(text: &str) -> Result<Vec<StatementOutline>, QueryError> {
-    let of_rows = statements::parse(text)?.into_iter().filter(|statement| !statement.sources.is_empty());
-    let outline = |statement: statements::Statement| StatementOutline {
-        is_write: statement.verb != Verb::Select,
-        tables: statement.sources.into_iter().map(|source| source.table.text).collect(),
-    };
-    Ok(of_rows.map(outline).collect())
 }
 
 /// A name as it was written, without quotes.

@@ -23,6 +23,8 @@ pub fn read(comment: &Token) -> Result<Sizes, QueryError> {
     let words = Vec::from_iter(words);
     let is =
         |place: usize, wanted: &str| words.get(place).is_some_and(|word| word.eq_ignore_ascii_case(wanted));
+    let is_prose =
+        |place: usize| ["the", "a", "an", "its", "their", "this", "each"].iter().any(|word| is(place, word));
     let mut sizes = Sizes::default();
     for place in 0..words.len() {
         if is(place, "rows") || is(place, "row") {
@@ -31,7 +33,11 @@ pub fn read(comment: &Token) -> Result<Sizes, QueryError> {
             sizes.values = count_before(&words[..place], comment.line)?.or(sizes.values);
         } else if is(place, "skewed") {
             sizes.is_skewed = place == 0 || !is(place - 1, "not");
-        } else if is(place, "copy") && is(place + 1, "of") && !(place > 0 && is(place - 1, "a")) {
+        } else if is(place, "copy")
+            && is(place + 1, "of")
+            && !(place > 0 && is(place - 1, "a"))
+            && !is_prose(place + 2)
+        {
             let by = words.get(place + 4).filter(|_| is(place + 3, "by")).map(ToString::to_string);
             sizes.copy_of = words.get(place + 2).map(|source| (source.to_string(), by));
         }

@@ -186,7 +186,10 @@ fn statement(input: &mut Input) -> Parsed<Statement> {
     } else if accept(input, "DELETE") {
         require(input, "FROM")?;
         (parsed.verb, parsed.sources) = (Verb::Delete, vec![source(input)?]);
-    } else if accept(input, "BEGIN") || accept(input, "START TRANSACTION") {
+    } else if accept(input, "BEGIN TRANSACTION")
+        || accept(input, "BEGIN")
+        || accept(input, "START TRANSACTION")
+    {
         parsed.verb = Verb::Begin;
     } else if accept(input, "COMMIT") || accept(input, "APPLY BATCH") {
         parsed.verb = Verb::Commit;

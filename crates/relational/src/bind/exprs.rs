@@ -70,7 +70,14 @@ impl<'a> Binder<'a> {
                 Expr::constant(Value::Bytes(bytes.into()), Type::Bytes)
             }
             ast::Value::Placeholder(name) => {
-                fail!(NO_PARAMETER, "the parameter {name} has no value; write the value in its place")
+                let place: Option<usize> = name.strip_prefix('#').and_then(|place| place.parse().ok());
+                match place.map(|place| (place, self.arguments.and_then(|all| all.get(place)))) {
+                    Some((_, Some(argument))) => argument.clone(),
+                    Some((place, None)) => Expr::new(Op::Parameter(place), Vec::new(), Type::Unknown),
+                    None => {
+                        fail!(NO_PARAMETER, "the parameter {name} has no value; write the value in its place")
+                    }
+                }
             }
             _ => self.text(&value.clone().into_string().map_or_else(|| unsupported(value), Ok)?),
         })

@@ -99,6 +99,8 @@ pub struct Binder<'a> {
     /// The tables that a `WITH` has written.
     written: Vec<IndexId>,
     pub has_weaker_lock: bool,
+    /// The values of the parameters `#0`, `#1` and so on, as a prepared statement has renamed them.
+    pub arguments: Option<&'a [Expr]>,
     /// Whether the statement is MySQL's `INSERT IGNORE`.
     ignores_errors: bool,
 }
@@ -119,6 +121,7 @@ impl<'a> Binder<'a> {
             ignores_errors: false,
             written: Vec::new(),
             has_weaker_lock: false,
+            arguments: None,
         }
     }
 

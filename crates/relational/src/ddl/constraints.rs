@@ -34,7 +34,7 @@ fn serves(kind: Option<&ast::IndexType>, is_mysql: bool) -> Serves {
 }
 
 impl Editor {
-    fn part(&self, value: Expr) -> IndexPart {
+    pub(super) fn part(&self, value: Expr) -> IndexPart {
         IndexPart { order: self.dialect.order(&value.ty, false), value }
     }
 
@@ -52,6 +52,7 @@ impl Editor {
             has_one_null: false,
             conditions: Vec::new(),
             serves: Serves::Order,
+            entries: None,
         };
         table.indexes.splice(..table.indexes.len().min(1), [index]);
     }
@@ -59,7 +60,14 @@ impl Editor {
     pub(super) fn columns_named(&self, table: &Table, names: &[ast::Ident]) -> Result<Vec<usize>> {
         let column = |name: &ast::Ident| match table.find_column(&self.dialect.name(name), self.dialect) {
             Some(column) => Ok(column),
-            None => fail!(NO_KEY_COLUMN, "the key names {name}, which is no column of table {}", table.name),
+            None => {
+                let known = crate::schema::choices("columns", table.columns.iter().map(|own| &own.name));
+                fail!(
+                    NO_KEY_COLUMN,
+                    "the key names {name}, which is no column of table {}{known}",
+                    table.name
+                )
+            }
         };
         names.iter().map(column).collect()
     }
@@ -150,6 +158,7 @@ impl Editor {
             has_one_null: false,
             conditions: Vec::new(),
             serves: Serves::Order,
+            entries: None,
         }))
     }
 

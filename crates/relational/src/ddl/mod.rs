@@ -4,6 +4,7 @@
 
 mod columns;
 mod constraints;
+mod global;
 mod objects;
 mod rewrite;
 mod tables;
@@ -69,6 +70,7 @@ pub fn run(parsed: &Parsed, digest: u64, executor: &mut Executor) -> Result<Outp
     let mut editor =
         Editor { dialect: executor.dialect, schema: (*old).clone(), conversions: BTreeMap::new() };
     editor.apply(parsed)?;
+    editor.follow_global_indexes(&old)?;
     let Editor { mut schema, conversions, .. } = editor;
     if schema.tables.len() + schema.views.len() > TABLES_MAX {
         fail!(LIMIT, "a database can have at most {TABLES_MAX} tables and views");
@@ -90,9 +92,14 @@ impl Editor {
         let views = self.schema.views.clone();
         match statement {
             Statement::CreateTable(create) => self.create_table(create, extensions)?,
-            Statement::CreateIndex(create) => {
-                self.edit(&create.table_name, |editor, draft| editor.create_index(draft, create))?
-            }
+            Statement::CreateIndex(create) => self.edit(&create.table_name, |editor, draft| {
+                let before = draft.table.indexes.len();
+                editor.create_index(draft, create)?;
+                if extensions.is_global && draft.table.indexes.len() > before {
+                    editor.make_global(&mut draft.table)?;
+                }
+                Ok(())
+            })?,
             Statement::CreateView(create) => self.create_view(create)?,
             Statement::CreateType { name, representation } => {
                 self.create_type(name, representation.as_ref())?

@@ -41,6 +41,9 @@ pub fn rewrite(
             (staying, leaving) = converted(after, values, &rows, executor)?.into_iter().partition(is_here);
             moved.extend(leaving.into_iter().map(|row| (after.id, row)));
             entries = indexed(after, &staying, executor)?;
+            for (index, _) in after.global_indexes().filter(|(_, id)| old.table_by_id(*id).is_none()) {
+                moved.extend(executor.fill_global_index(after, index, &staying)?);
+            }
         }
         for key in outdated.keys().filter(|key| !entries.contains_key(*key)) {
             executor.storage().write(key.clone(), None)?;

@@ -39,6 +39,8 @@ impl Editor {
             checks: Vec::new(),
             foreign_keys: Vec::new(),
             placement: Placement::Default,
+            is_index: false,
+            scale: None,
         };
         self.edit_table(&table, |editor, draft| {
             editor.add_hidden_key(draft);

@@ -55,6 +55,9 @@ impl Executor<'_> {
         let arguments = &expr.arguments;
         Ok(match &expr.op {
             Op::Constant(value) => value.clone(),
+            Op::Parameter(_) => {
+                fail!(NO_PARAMETER, "a parameter cannot stand here; write the value in its place")
+            }
             Op::Column(source, place) => {
                 self.rows.get(*source).and_then(|row| row.get(*place)).cloned().unwrap_or_default()
             }
@@ -109,7 +112,7 @@ impl Executor<'_> {
         exprs.iter().map(|expr| self.value(expr)).collect()
     }
 
-    pub(super) fn truth(&mut self, condition: &Expr) -> Result<Option<bool>> {
+    pub fn truth(&mut self, condition: &Expr) -> Result<Option<bool>> {
         Ok(if let Value::Bool(truth) = self.value(condition)? { Some(truth) } else { None })
     }
 

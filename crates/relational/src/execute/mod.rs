@@ -5,8 +5,10 @@
 
 mod combine;
 mod exprs;
+mod global;
 mod joins;
 mod modify;
+mod observed;
 mod remote;
 mod scan;
 mod sequences;
@@ -65,6 +67,9 @@ pub struct Executor<'e> {
     subqueries: BTreeMap<Source, Rc<exprs::Computed>>,
     remote: remote::State,
     sequences: sequences::State,
+    observed: observed::State,
+    /// Whether a written row needs the rows that its foreign keys refer to. A dump lists its tables in any order.
+    pub checks_parents: bool,
     /// Whether the statement writes, so that MySQL fails where a query would give `NULL`.
     is_writing: bool,
     steps: u64,
@@ -76,7 +81,7 @@ pub struct Executor<'e> {
 /// Evaluates an expression that needs no rows and no session.
 pub fn constant(expr: &Expr, dialect: Dialect) -> Result<Value> {
     let is_variable = |own: &Expr| match own.op {
-        Op::Column(..) | Op::Subquery(_) | Op::Sequence(_) => true,
+        Op::Column(..) | Op::Parameter(_) | Op::Subquery(_) | Op::Sequence(_) => true,
         Op::Function(function) => {
             function.is_volatile || own.arguments.is_empty() || function.names.contains(&"now")
         }
@@ -106,6 +111,8 @@ impl<'e> Executor<'e> {
             subqueries: BTreeMap::new(),
             remote: remote::State::default(),
             sequences: sequences::State::default(),
+            observed: observed::State::default(),
+            checks_parents: true,
             is_writing: false,
             steps: 0,
             kept_bytes: 0,
@@ -159,6 +166,16 @@ impl<'e> Executor<'e> {
         let generated_id = self.sequences.last_id.filter(|_| output.affected != Some(0));
         let output = Output { generated_id, ..output };
         Ok(if let Some(columns) = columns { self.shown(output, columns) } else { output })
+    }
+
+    /// Runs a query that a proxy's [planner](Executor::planner) has optimized.
+    pub fn query(&mut self, query: &Query) -> Result<Output> {
+        let output = Output {
+            rows: self.result_of(query, usize::MAX)?,
+            generated_id: self.sequences.last_id,
+            ..Output::default()
+        };
+        Ok(self.shown(output, query.columns.clone()))
     }
 
     /// Gives a result its names, and its values the form in which the server sends them.
@@ -352,7 +369,13 @@ impl<'e> Executor<'e> {
     }
 
     fn limit(&mut self, input: &Plan, offset: u64, count: u64, emit: Emit<'_, 'e>) -> Flow {
-        let (mut seen, mut flow) = (0, ControlFlow::Continue(()));
+        let (mut seen, mut flow, mut below) = (0, ControlFlow::Continue(()), input);
+        while let Plan::Project { input, .. } | Plan::Lock { input, .. } = below {
+            below = input;
+        }
+        if let Plan::Scan(scan) = below {
+            self.observed.limit = Some((scan.source, offset.saturating_add(count)));
+        }
         let _ = self.run(input, &mut |executor| {
             seen += 1;
             if seen > offset {

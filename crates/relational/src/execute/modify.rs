@@ -194,8 +194,12 @@ impl Executor<'_> {
         sources: &[Source],
         tuples: &[Tuple],
     ) -> Result<Output> {
-        let mut output =
-            Output { affected: Some(written.affected), moved: written.moved, ..Output::default() };
+        let mut output = Output {
+            affected: Some(written.affected),
+            moved: written.moved,
+            outdated: written.outdated,
+            ..Output::default()
+        };
         let Some(items) = &modify.returning else { return Ok(output) };
         for (place, row) in written.rows.into_iter().enumerate().filter(|(_, row)| !row.is_empty()) {
             self.restore(sources, tuples.get(place).map_or(&[], Vec::as_slice));

@@ -1,5 +1,6 @@
 //! The proxy's side of a statement, and the fragments of it that it sends to shards.
 
+use super::global::plain_write;
 use super::sequences::Draw;
 use super::writer::{RowChange, Written};
 use super::{Backend, Executor, Tuple};
@@ -16,6 +17,7 @@ use faultline_rows::program::{Program, Scope, Session, Shards, Stop};
 use faultline_rows::storage::{Purpose, Storage};
 use faultline_rows::value::{Row, Value};
 use sqlparser::ast::ReferentialAction;
+use std::cell::OnceCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -32,10 +34,17 @@ pub(super) struct State {
     pub has_several_writes: bool,
 }
 
+/// A plan that several shards get. All would optimize it alike, so the first does it for them.
+#[derive(Debug)]
+pub(super) struct SharedPlan {
+    bound: Plan,
+    optimized: OnceCell<Plan>,
+}
+
 #[derive(Clone, Debug)]
 pub(super) enum Task {
     /// Returns the tuples of a bound plan, each source's row as an array.
-    Rows(Plan),
+    Rows(Rc<SharedPlan>),
     /// Runs an update or a delete on the shard's own rows.
     Modify(Modify),
     /// Writes given rows, and returns one row for each.
@@ -54,7 +63,8 @@ impl Program for Fragment {
     fn needs_primary(&self) -> bool {
         let Task::Rows(plan) = &self.task else { return true };
         let mut locks = false;
-        plan.walk(&mut |plan| locks |= matches!(plan, Plan::Scan(scan) if scan.purpose != Purpose::Read));
+        plan.bound
+            .walk(&mut |plan| locks |= matches!(plan, Plan::Scan(scan) if scan.purpose != Purpose::Read));
         locks
     }
 
@@ -65,14 +75,20 @@ impl Program for Fragment {
         let session = Session { seed: session.seed.wrapping_add(salt << 20), ..*session };
         let mut executor =
             Executor::new(self.dialect, Schema::of(storage.schema()), &session, Backend::Storage(storage));
-        executor.run_task(self.task.clone()).map_err(|error| error.into_stop(self.dialect))
+        let result = executor.run_task(self.task.clone());
+        executor.finish_with(result)
     }
 }
 
 impl Executor<'_> {
     fn run_task(&mut self, task: Task) -> Result<Output> {
         let mut tables = Vec::new();
-        if let Task::Rows(plan) | Task::Modify(Modify { input: plan, .. }) = &task {
+        let read = match &task {
+            Task::Rows(shared) => Some(&shared.bound),
+            Task::Modify(modify) => Some(&modify.input),
+            Task::Write(..) | Task::Draw(..) => None,
+        };
+        if let Some(plan) = read {
             plan.walk(&mut |plan| {
                 tables.extend(if let Plan::Scan(scan) = plan { Some(scan.table.id) } else { None })
             });
@@ -83,10 +99,14 @@ impl Executor<'_> {
         tables.into_iter().try_for_each(|table| self.storage().use_table(table, false))?;
         self.is_writing = !matches!(task, Task::Rows(_));
         match task {
-            Task::Rows(mut plan) => {
-                let (sources, mut rows) = (plan.outputs(), Vec::new());
-                self.planner().optimize(&mut plan);
-                self.for_each(&plan, |executor| {
+            Task::Rows(shared) => {
+                let (sources, mut rows) = (shared.bound.outputs(), Vec::new());
+                let plan = shared.optimized.get_or_init(|| {
+                    let mut plan = shared.bound.clone();
+                    self.planner().optimize(&mut plan);
+                    plan
+                });
+                self.for_each(plan, |executor| {
                     executor
                         .saved(&sources)
                         .map(|tuple| rows.push(tuple.into_iter().map(Value::Array).collect()))
@@ -95,9 +115,9 @@ impl Executor<'_> {
             }
             Task::Modify(modify) => self.modify(modify),
             Task::Write(modify, changes) => {
-                let Written { rows, affected, moved, .. } = self.write_all(&modify, changes)?;
+                let Written { rows, affected, moved, outdated, .. } = self.write_all(&modify, changes)?;
                 let rows = if modify.returning.is_some() { rows } else { Vec::new() };
-                Ok(Output { rows, affected: Some(affected), moved, ..Output::default() })
+                Ok(Output { rows, affected: Some(affected), moved, outdated, ..Output::default() })
             }
             Task::Draw(id, draw) => {
                 Ok(Output { generated_id: Some(self.draw(id, draw)?), ..Output::default() })
@@ -198,12 +218,18 @@ impl Executor<'_> {
 
     fn fetch(&mut self, mut plan: Plan) -> Result<Rc<[Tuple]>> {
         self.inline_all(&mut plan)?;
+        self.look_up(&mut plan)?;
+        self.fetch_as_it_is(plan)
+    }
+
+    pub(super) fn fetch_as_it_is(&mut self, plan: Plan) -> Result<Rc<[Tuple]>> {
         let (shards, mut locked) = (self.shards_for(&plan), Vec::new());
         locking_scans(&plan, &mut locked);
-        let plan = if locked.is_empty() { plan } else { plan.locked() };
+        let bound = if locked.is_empty() { plan } else { plan.locked() };
+        let plan = Rc::new(SharedPlan { bound, optimized: OnceCell::new() });
         let scope = if self.is_writing { Scope::Atomic } else { Scope::Statement };
         let outputs =
-            self.ask(scope, shards.into_iter().map(|shard| (shard, Task::Rows(plan.clone()))).collect())?;
+            self.ask(scope, shards.into_iter().map(|shard| (shard, Task::Rows(Rc::clone(&plan)))).collect())?;
         let row = |value: &Value| if let Value::Array(row) = value { Rc::clone(row) } else { Row::default() };
         Ok(outputs
             .iter()
@@ -252,6 +278,13 @@ impl Executor<'_> {
         )]))
     }
 
+    /// Returns whether a write can change an entry of a global index, itself or through a foreign key.
+    fn can_change_entries(&self, modify: &Modify) -> bool {
+        let has_children = self.schema.references_to(modify.table.id).next().is_some();
+        let is_indexed = |table: &Table| table.global_indexes().next().is_some();
+        is_indexed(&modify.table) || has_children && self.schema.tables.iter().any(|table| is_indexed(table))
+    }
+
     /// Returns whether a write can give a row another shard key, itself or through a foreign key.
     fn can_move_rows(&self, modify: &Modify) -> bool {
         let changes = |action: ReferentialAction| {
@@ -280,8 +313,15 @@ impl Executor<'_> {
 
     /// Sends writes to shards, and then inserts the rows that have moved where they now belong.
     fn ask_to_write(&mut self, modify: &Modify, tasks: Vec<(usize, Task)>) -> Result<Vec<Output>> {
-        let is_alone = tasks.len() == 1 && !self.remote.has_several_writes && !self.can_move_rows(modify);
+        let is_alone = tasks.len() == 1
+            && !self.remote.has_several_writes
+            && !self.can_move_rows(modify)
+            && !self.can_change_entries(modify);
         let mut outputs = self.ask(if is_alone { Scope::Statement } else { Scope::Atomic }, tasks)?;
+        self.write_given(
+            outputs.iter_mut().flat_map(|output| std::mem::take(&mut output.outdated)).collect(),
+            RowChange::Delete,
+        )?;
         self.insert_moved(outputs.iter_mut().flat_map(|output| std::mem::take(&mut output.moved)).collect())?;
         // All shards have done the same to their copies.
         outputs.truncate(if modify.table.placement == Placement::Reference { 1 } else { usize::MAX });
@@ -289,16 +329,23 @@ impl Executor<'_> {
     }
 
     pub fn insert_moved(&mut self, moved: Vec<(IndexId, Row)>) -> Result<()> {
-        self.remote.has_several_writes |= !moved.is_empty();
+        self.write_given(moved, RowChange::Insert)
+    }
+
+    /// Inserts or deletes rows of any tables on their shards, in one round for each table.
+    fn write_given(&mut self, all: Vec<(IndexId, Row)>, change: fn(Row) -> RowChange) -> Result<()> {
+        self.remote.has_several_writes |= !all.is_empty();
         // Parents have moved before their children, and arrive in that order.
-        for rows in moved.chunk_by(|one, other| one.0 == other.0) {
-            let Some(table) = self.schema.table_by_id(rows[0].0).cloned() else { continue };
-            let action = Action::Insert { rows: Vec::new(), conflict: Conflict::Fail };
-            let insert = Modify { table, source: 1, input: Plan::Unit, action, returning: None };
-            self.write_at_shards(
-                &insert,
-                rows.iter().map(|(_, row)| RowChange::Insert(Rc::clone(row))).collect(),
-            )?;
+        let mut tables: Vec<(IndexId, Vec<RowChange>)> = Vec::new();
+        for (table, row) in all {
+            match tables.iter_mut().find(|(own, _)| *own == table) {
+                Some((_, changes)) => changes.push(change(row)),
+                None => tables.push((table, vec![change(row)])),
+            }
+        }
+        for (table, changes) in tables {
+            let Some(table) = self.schema.table_by_id(table).cloned() else { continue };
+            self.write_at_shards(&plain_write(&table), changes)?;
         }
         Ok(())
     }
@@ -322,6 +369,7 @@ impl Executor<'_> {
             return Ok(None);
         }
         self.inline_all(input)?;
+        self.look_up(input)?;
         exprs.into_iter().try_for_each(|expr| self.inline(expr))?;
         let shards = if is_reference {
             (0..self.shards().ranges().len()).collect()

@@ -43,7 +43,9 @@ impl<'e> Executor<'e> {
         if access.is_backward {
             ranges.reverse();
         }
-        for range in ranges {
+        let (mut examined, mut matched, mut flow) = (0, 0, ControlFlow::Continue(()));
+        self.note_search(scan, search)?;
+        'ranges: for range in ranges {
             let mut cursor = Cursor {
                 is_backward: access.is_backward,
                 ..Cursor::new(scan.table.id, range, search, scan.purpose)
@@ -52,15 +54,22 @@ impl<'e> Executor<'e> {
                 .step(STEPS_PER_ROW)
                 .and_then(|()| found(self.storage().next(&mut cursor)?, &scan.table))?
             {
+                examined += 1;
                 self.set(scan.source, row);
                 if !self.holds(&scan.conditions)? {
                     self.storage().reject(&cursor);
-                } else if emit(self)?.is_break() {
-                    return Ok(ControlFlow::Break(()));
+                    continue;
+                }
+                matched += 1;
+                self.note_match(scan);
+                flow = emit(self)?;
+                if flow.is_break() {
+                    break 'ranges;
                 }
             }
         }
-        GO_ON
+        self.weigh(scan, (examined, matched), flow.is_break());
+        Ok(flow)
     }
 
     /// Returns the key ranges of an access path, in key order.

@@ -37,6 +37,7 @@ pub(super) struct Written {
     pub rows: Vec<Row>,
     pub affected: u64,
     pub moved: Vec<(IndexId, Row)>,
+    pub outdated: Vec<(IndexId, Row)>,
     /// The rows that an upsert has inserted or updated.
     touched: BTreeSet<Key>,
     /// The written rows whose foreign keys are still to be followed, each with its old and its new version.
@@ -192,6 +193,10 @@ impl Executor<'_> {
             }
             after.map_or(Ok(()), |after| self.storage().write(after.key, Some(after.stored)))?;
         }
+        self.mark(table, old, staying)?;
+        for (index, _) in table.global_indexes() {
+            self.replace_entry(table, index, [old, staying], written)?;
+        }
         written.moved.extend(new.filter(|_| staying.is_none()).map(|row| (table.id, Rc::clone(row))));
         written.unchecked.push_back((Rc::clone(table), old.cloned(), new.cloned()));
         Ok(())
@@ -332,7 +337,8 @@ impl Executor<'_> {
     /// Checks that a row's foreign keys have their parents, as far as those would be on this server.
     pub fn check_parents(&mut self, table: &Table, old: Option<&Row>, row: &Row) -> Result<()> {
         let (schema, owned) = (Rc::clone(&self.schema), self.storage().owned());
-        for key in &table.foreign_keys {
+        let is_checked = self.checks_parents;
+        for key in table.foreign_keys.iter().filter(|_| is_checked) {
             let (values, Some(parent)) = (picked(row, &key.columns), schema.table_by_id(key.parent)) else {
                 continue;
             };

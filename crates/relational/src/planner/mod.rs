@@ -4,6 +4,7 @@
 
 pub mod access;
 mod joins;
+pub mod reach;
 pub mod shards;
 
 use crate::Dialect;

@@ -4,6 +4,8 @@ use faultline_check::import::Format;
 use faultline_check::linearizability::Object;
 use faultline_check::linearizability::search::Limits;
 use faultline_report::history_check::HistoryCheck;
+use faultline_rows::database::Source;
+use faultline_rows::splitter::Syntax;
 use faultline_scenario as scenario;
 use faultline_session::link::ShareLink;
 use std::path::Path;
@@ -28,7 +30,16 @@ fn everything_in_the_corpus_can_be_read_or_is_refused() {
                 Some("history_jepsen_log") => history(Format::JepsenLog),
                 Some("scenario") => drop(scenario::parse(&text)),
                 Some("share_link") => drop(ShareLink::decode(&text)),
-                Some("sql") => drop(faultline_query::outline(&text)),
+                Some("sql") => {
+                    let (tables, statements) = text.split_once("\n----\n").unwrap_or((&text, &text));
+                    let requests = vec![(String::new(), vec![statements.to_string()])];
+                    drop(scenario::database::open_source(&Source {
+                        is_detailed: false,
+                        syntax: Syntax::MySql,
+                        tables: tables.to_string(),
+                        requests,
+                    }));
+                }
                 other => panic!("nothing reads {other:?}"),
             }
             read += 1;

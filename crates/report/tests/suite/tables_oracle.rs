@@ -159,7 +159,9 @@ fn opened(case: &Case, kind: &str, mut store: Value) -> Option<Session> {
     let is_split = store.get("spare_shards").is_some();
     let filtering =
         if case.is_for_ring && case.statement.starts_with("SELECT") { " ALLOW FILTERING" } else { "" };
-    store["tables"] = case.tables.clone().into();
+    // With a global index, tables have only sizes. The console has the oracle for tables that keep rows.
+    let sizes_only = "CREATE TABLE pad ( -- 1 rows\n a INT PRIMARY KEY, b INT, c INT, d INT); CREATE GLOBAL INDEX ON pad (b);";
+    store["tables"] = format!("{}\n{}", case.tables, if kind == "database" { sizes_only } else { "" }).into();
     let split = json!({"at_ms": 0, "do": {"split": {"shard": 1, "at": if store.get("hash_shards").is_some() { "50" } else { "K" }}}});
     let file = json!({
         "version": 1, "name": "oracle", "title": "Oracle", "duration_ms": 60_000, "faults": Vec::from_iter(is_split.then_some(split)),

@@ -46,7 +46,7 @@ pub fn steps(
     workload: &WorkloadSection,
 ) -> Result<Vec<Step>, ScenarioError> {
     if are_statements(&request.steps) {
-        return statement_steps(path, request, workload);
+        return Ok(statement_steps(request, workload));
     }
     let mut steps = Vec::new();
     for (index, statement) in statements(path, request)?.iter().enumerate() {
@@ -76,7 +76,7 @@ pub fn are_statements(steps: &[String]) -> bool {
         let has =
             |keyword: &str| words.len() > 1 && words.iter().any(|word| word.eq_ignore_ascii_case(keyword));
         match verb.as_str() {
-            "select" | "update" => true,
+            "select" | "update" | "with" | "replace" => true,
             "insert" => has("values") || has("into"),
             "delete" => has("from"),
             "begin" | "start" => words.len() > 2,
@@ -85,31 +85,42 @@ pub fn are_statements(steps: &[String]) -> bool {
     })
 }
 
+/// Returns whether a statement reads or writes, or `None` if it does neither.
+pub fn act_of(statement: &str) -> Option<Act> {
+    let verb = statement.split(|letter: char| !letter.is_alphabetic()).find(|word| !word.is_empty())?;
+    match verb.to_ascii_lowercase().as_str() {
+        "insert" | "replace" | "update" | "delete" => Some(Act::Write),
+        "select" | "with" => Some(Act::Read),
+        _ => None,
+    }
+}
+
 /// Converts an error in a statement. It names the line only if the statement has several.
 pub(crate) fn statement_error(path: String, text: &str, error: &QueryError) -> ScenarioError {
     let problem = if text.trim().contains('\n') { error.to_string() } else { error.message.clone() };
     ScenarioError::wrong(path, text!("refusal.statement", problem = problem.trim_end_matches(['.', '。'])))
 }
 
-/// Returns one step for each table that a request's statements read or write. A table belongs to the kind of data of
-/// the same name, or else to the first.
-fn statement_steps(
-    path: &str,
-    request: &RequestSection,
-    workload: &WorkloadSection,
-) -> Result<Vec<Step>, ScenarioError> {
+/// Returns one step for each statement of a request, and each kind of data that it names as a table. A statement that
+/// names none belongs to the first.
+fn statement_steps(request: &RequestSection, workload: &WorkloadSection) -> Vec<Step> {
     let mut steps = Vec::new();
-    for (index, text) in request.steps.iter().enumerate() {
-        for outline in faultline_query::outline(text)
-            .map_err(|error| statement_error(step_path(path, index), text, &error))?
-        {
-            let act = if outline.is_write { Act::Write } else { Act::Read };
-            let kind =
-                |table: &String| workload.kinds_of_data().position(|kind| kind.eq_ignore_ascii_case(table));
-            steps.extend(outline.tables.iter().map(|table| Step { act, data: kind(table).unwrap_or(0) }));
-        }
+    for text in request.steps.iter().flat_map(|text| text.split(';')) {
+        let words = Vec::from_iter(
+            text.split(|letter: char| !letter.is_alphanumeric() && letter != '_')
+                .filter(|word| !word.is_empty()),
+        );
+        let Some(act) = act_of(text) else { continue };
+        let named = workload
+            .kinds_of_data()
+            .enumerate()
+            .filter(|(_, kind)| words.iter().any(|word| word.eq_ignore_ascii_case(kind)));
+        let named = Vec::from_iter(named.map(|(data, _)| data));
+        steps.extend(
+            if named.is_empty() { vec![0] } else { named }.into_iter().map(|data| Step { act, data }),
+        );
     }
-    Ok(steps)
+    steps
 }
 
 /// Compiles a request into a program; `None` if its steps are plain reads and writes, or SQL statements.

@@ -7,6 +7,7 @@
 
 mod aggregation;
 mod clusters;
+mod database;
 mod design;
 mod events;
 mod faults;
@@ -18,6 +19,7 @@ mod script;
 mod service;
 mod sharded_sql;
 mod tables;
+
 mod traffic;
 mod transactions;
 mod wires;

@@ -3,8 +3,10 @@
 use super::requests::first_services;
 use super::{Checked, part_path};
 use crate::ScenarioError;
+use crate::database::{Contents, contents, needs_rows, store_with_tables};
 use crate::design::{Content, Design};
 use crate::kind::Kind;
+use crate::promise::Promise;
 use crate::requests::statement_error;
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::Script;
@@ -22,15 +24,51 @@ use faultline_texts_core::text;
 const SEGMENTS_MAX: usize = 48;
 
 pub(super) fn check(scenario: &Scenario) -> Checked {
-    for (cluster, design) in scenario.clusters.iter().map(Design::of).enumerate() {
-        let stores = stores_of(&design);
-        for store in &stores {
-            let length = entries(0, TABLES_CHARS_MAX, "characters").violation(store.tables.chars().count());
-            if let Some(found) = length {
-                let path = part_path(cluster, &design, store.part) + ".tables";
-                return Err(ScenarioError::wrong(path, crate::violation::describe(&found)));
+    let designs = Vec::from_iter(scenario.clusters.iter().map(Design::of));
+    for (cluster, design) in designs.iter().enumerate() {
+        for store in &stores_of(design) {
+            let path = part_path(cluster, design, store.part);
+            if let Some(found) =
+                entries(0, TABLES_CHARS_MAX, "characters").violation(store.tables.chars().count())
+            {
+                return Err(ScenarioError::wrong(path + ".tables", crate::violation::describe(&found)));
+            }
+            let requests = &scenario.workload.requests;
+            if let Some(name) = store.statements.keys().find(|name| !requests.contains_key(*name)) {
+                return Err(ScenarioError::unknown(
+                    path + ".statements",
+                    "request",
+                    name,
+                    requests.keys().cloned().collect(),
+                ));
             }
         }
+    }
+    let has_rule = scenario.checks.promised().any(|promise| matches!(promise, Promise::NoRows { .. }));
+    match contents(scenario) {
+        Contents::Rows => {
+            designs
+                .iter()
+                .enumerate()
+                .try_for_each(|(cluster, design)| super::database::check(scenario, cluster, design))?;
+            check_sizes(scenario, &|design| store_with_tables(design).is_none())
+        }
+        Contents::Sizes(why) if needs_rows(scenario, &designs) => Err(ScenarioError::wrong(
+            if has_rule { "checks.promises" } else { "clusters" },
+            text!("refusal.needs-rows", why),
+        )),
+        Contents::NoTables if has_rule => {
+            Err(ScenarioError::wrong("checks.promises", text!("refusal.rule-without-tables")))
+        }
+        _ => check_sizes(scenario, &|_| true),
+    }
+}
+
+fn check_sizes(scenario: &Scenario, is_checked: &dyn Fn(&Design) -> bool) -> Checked {
+    for (cluster, design) in
+        scenario.clusters.iter().map(Design::of).enumerate().filter(|(_, design)| is_checked(design))
+    {
+        let stores = stores_of(&design);
         let schema = declared(&stores).map(|declared| declared.schema);
         let in_tables = |(part, error): (usize, QueryError)| {
             ScenarioError::wrong(
@@ -64,17 +102,6 @@ impl Checker<'_> {
 
     fn check(&self) -> Checked {
         let (requests, tables) = (&self.scenario.workload.requests, &self.data.schema.tables);
-        for store in self.stores {
-            if let Some(name) = store.statements.keys().find(|name| !requests.contains_key(*name)) {
-                let known = requests.keys().cloned().collect();
-                return Err(ScenarioError::unknown(
-                    self.path(store.part) + ".statements",
-                    "request",
-                    name,
-                    known,
-                ));
-            }
-        }
         let mut is_used = vec![false; tables.len()];
         for (name, request) in requests {
             let texts = statements_of(self.stores, name, request);

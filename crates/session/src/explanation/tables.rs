@@ -5,11 +5,11 @@ use super::names::Names;
 use faultline_cluster::causes::{Cause, Effect, Mechanism};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
+use faultline_rows::database::{Database, TableScan};
 use faultline_scenario::design::Content;
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_tables::catalog::Catalog;
 use faultline_tables::plan::{Access, Reach, Route};
-use faultline_tables::schema::Table;
 use faultline_texts::{separator, text};
 
 /// A scan explains an overload if it examines more rows than this for each request of any kind. A server examines
@@ -19,11 +19,14 @@ const ROWS_PER_REQUEST: f64 = 1_000.0;
 /// One way in which a named request accesses the store that a cause concerns, with that request's counts.
 struct Used<'c> {
     name: &'c str,
-    route: &'c Route,
-    /// The number of finished requests with this name.
-    requests: u64,
-    /// The number of failed requests with this name.
-    failures: u64,
+    /// The numbers of finished and of failed requests with this name.
+    counts: (u64, u64),
+    is_scatter: bool,
+    is_by_primary_key: bool,
+    /// The tables that it scans, with their sizes.
+    scans: Vec<(&'c str, u64)>,
+    /// The table by which it is routed and a column of its shard key, if that is skewed.
+    skewed_key: Option<(&'c str, &'c str)>,
 }
 
 /// Refines a mechanism's identifier and description from the store's schema: blames an overload on a table scan or a
@@ -40,36 +43,35 @@ pub(super) fn refine(
         NodeRole::Mysql { .. } | NodeRole::ShardProxy { .. } | NodeRole::RingNode(_)
     );
     let is_of_requests = matches!(cause.effect, Effect::Failures | Effect::Slowness);
-    let Some(catalog) = run.catalog().filter(|_| is_server && is_of_requests) else {
+    if !is_server || !is_of_requests {
         return (name, sentence);
-    };
+    }
     let (part, who) = (run.part_of(full), || names.widest(&cause.nodes));
-    let used = routes(run, catalog, part);
+    let used = match (run.database(), run.catalog()) {
+        (Some(database), _) => uses_of_rows(run, database),
+        (None, Some(catalog)) => routes(run, catalog, part),
+        (None, None) => return (name, sentence),
+    };
     let is_overload = matches!(
         cause.mechanism,
         Mechanism::Overload | Mechanism::ShortTimeout | Mechanism::PoolExhaustion | Mechanism::RetryStorm
     );
     let is_local = spares_some_shard(run, part, cause);
-    if let Some((request, table)) = costly_scan(run, catalog, &used).filter(|_| is_overload) {
-        let (request, rows) = (quoted(request), whole(table.rows));
-        return (
-            "table_scan",
-            text!("explanation.why.table-scan", who = who(), request, rows, table = table.name),
-        );
+    if let Some((request, table, rows)) = costly_scan(run, &used).filter(|_| is_overload) {
+        let (request, rows) = (quoted(request), whole(rows));
+        return ("table_scan", text!("explanation.why.table-scan", who = who(), request, rows, table));
     }
-    if let Some((table, column)) = skewed_key(catalog, &used).filter(|_| is_overload && is_local) {
+    let skewed_key = used.iter().filter(|own| own.counts.0 > 0).find_map(|own| own.skewed_key);
+    if let Some((table, column)) = skewed_key.filter(|_| is_overload && is_local) {
         return ("hot_partition", text!("explanation.why.skewed-key", who = who(), table, column));
     }
-    let is_missed =
-        |own: &&Used| own.requests > 0 && own.route.is_by_primary_key && own.route.reach == Reach::Every;
+    let is_missed = |own: &&Used| own.counts.0 > 0 && own.is_by_primary_key && own.is_scatter;
     if matches!(cause.mechanism, Mechanism::ColdCache | Mechanism::CacheAway)
         && let Some(missed) = used.iter().find(is_missed)
     {
         return (name, sentence + &text!("explanation.why.scattered-miss", request = quoted(missed.name)));
     }
-    let is_hit = |own: &&Used| {
-        own.route.reach == Reach::Every && (cause.effect == Effect::Slowness || own.failures > 0)
-    };
+    let is_hit = |own: &&Used| own.is_scatter && (cause.effect == Effect::Slowness || own.counts.1 > 0);
     let mut scatters = Vec::from_iter(used.iter().filter(is_hit).map(|own| quoted(own.name)));
     scatters.dedup();
     let is_sharded = matches!(&run.blueprint().design.parts[part].content, Content::Database(sql) if sql.shard_count() > 1);
@@ -94,49 +96,79 @@ fn spares_some_shard(run: &ClusterRun, part: usize, cause: &Cause) -> bool {
     seats.iter().filter_map(shard_of).any(|shard| !hit.contains(&shard))
 }
 
-fn routes<'c>(run: &ClusterRun, catalog: &'c Catalog, part: usize) -> Vec<Used<'c>> {
+fn counts(run: &ClusterRun, request: usize) -> (u64, u64) {
+    run.request_tally(request).map_or((0, 0), |tally| (tally.requests, tally.failures))
+}
+
+fn uses_of_rows<'c>(run: &ClusterRun, database: &'c dyn Database) -> Vec<Used<'c>> {
     let mut used = Vec::new();
-    for (index, name, plan) in catalog.named_plans() {
-        let (requests, failures) =
-            run.request_tally(index).map_or((0, 0), |tally| (tally.requests, tally.failures));
-        let routes = plan.statements.iter().flat_map(|statement| &statement.routes);
-        let own = routes.filter(|route| catalog.data.table(route.steps[0].table).part == part);
-        used.extend(own.map(|route| Used { name, route, requests, failures }));
+    for (index, (name, _)) in
+        database.source().requests.iter().enumerate().filter(|(_, (name, _))| !name.is_empty())
+    {
+        for TableScan { table, index: through, is_routed, .. } in
+            database.plan(index).unwrap_or_default().scans
+        {
+            let Some(table) = database.tables().iter().find(|own| own.name == table) else { continue };
+            // A limit can end a scan early.
+            let reads_much = || {
+                database.trial(index, &[0..=u32::MAX]).is_ok_and(|own| own.rows_examined > ROWS_PER_REQUEST)
+            };
+            used.push(Used {
+                name,
+                counts: counts(run, index),
+                is_scatter: !is_routed,
+                is_by_primary_key: through.as_deref() == Some("PRIMARY"),
+                scans: Vec::from_iter(
+                    (through.is_none() && reads_much()).then_some((table.name.as_str(), table.rows)),
+                ),
+                skewed_key: table
+                    .skewed_key
+                    .as_deref()
+                    .filter(|_| is_routed)
+                    .map(|column| (table.name.as_str(), column)),
+            });
+        }
     }
     used
 }
 
-/// Returns the request and the table of the scan that examines the most rows in total, if that total exceeds
-/// [`ROWS_PER_REQUEST`] times the number of all requests.
-fn costly_scan<'c>(
-    run: &ClusterRun,
-    catalog: &'c Catalog,
-    used: &[Used<'c>],
-) -> Option<(&'c str, &'c Table)> {
-    let all: u64 = (0..catalog.requests.len())
-        .filter_map(|index| run.request_tally(index))
-        .map(|tally| tally.requests)
-        .sum();
-    let scans = used.iter().flat_map(|own| {
-        let steps =
-            own.route.steps.iter().filter(|step| matches!(step.access, Access::Scan | Access::HashJoin));
-        let whole = steps.filter(|step| own.route.stop_after.is_none() || !step.filters.is_empty());
-        whole
-            .map(|step| catalog.data.table(step.table))
-            .map(|table| (table.rows as f64 * own.requests as f64, own.name, table))
-    });
-    let (rows, name, table) = scans.max_by(|one, other| one.0.total_cmp(&other.0))?;
-    (rows > ROWS_PER_REQUEST * all as f64).then_some((name, table))
+fn routes<'c>(run: &ClusterRun, catalog: &'c Catalog, part: usize) -> Vec<Used<'c>> {
+    let of_route = |index: usize, name: &'c str, route: &'c Route| {
+        let steps = route.steps.iter().filter(|step| matches!(step.access, Access::Scan | Access::HashJoin));
+        let whole = steps.filter(|step| route.stop_after.is_none() || !step.filters.is_empty());
+        let routed = catalog.data.table(route.steps[route.routed_by].table);
+        let skewed =
+            routed.shard_key.iter().map(|column| &routed.columns[*column]).find(|column| column.is_skewed);
+        Used {
+            name,
+            counts: counts(run, index),
+            is_scatter: route.reach == Reach::Every,
+            is_by_primary_key: route.is_by_primary_key,
+            scans: whole
+                .map(|step| catalog.data.table(step.table))
+                .map(|table| (table.name.as_str(), table.rows))
+                .collect(),
+            skewed_key: skewed.map(|column| (routed.name.as_str(), column.name.as_str())),
+        }
+    };
+    let mut used = Vec::new();
+    for (index, name, plan) in catalog.named_plans() {
+        let routes = plan.statements.iter().flat_map(|statement| &statement.routes);
+        let own = routes.filter(|route| catalog.data.table(route.steps[0].table).part == part);
+        used.extend(own.map(|route| of_route(index, name, route)));
+    }
+    used
 }
 
-/// Returns the names of a table and of a skewed column of its shard key, by which some request is routed.
-fn skewed_key<'c>(catalog: &'c Catalog, used: &[Used]) -> Option<(&'c str, &'c str)> {
-    used.iter().filter(|own| own.requests > 0).find_map(|own| {
-        let table = catalog.data.table(own.route.steps[own.route.routed_by].table);
-        let column =
-            table.shard_key.iter().map(|column| &table.columns[*column]).find(|column| column.is_skewed)?;
-        Some((table.name.as_str(), column.name.as_str()))
-    })
+/// Returns the request, the table and the size of the scan that examines the most rows in total, if that total exceeds
+/// [`ROWS_PER_REQUEST`] times the number of all requests.
+fn costly_scan<'c>(run: &ClusterRun, used: &[Used<'c>]) -> Option<(&'c str, &'c str, u64)> {
+    let all: u64 = (0..).map_while(|index| run.request_tally(index)).map(|tally| tally.requests).sum();
+    let scans = used.iter().flat_map(|own| {
+        own.scans.iter().map(|(table, rows)| (*rows as f64 * own.counts.0 as f64, (own.name, *table, *rows)))
+    });
+    let (total, scan) = scans.max_by(|one, other| one.0.total_cmp(&other.0))?;
+    (total > ROWS_PER_REQUEST * all as f64).then_some(scan)
 }
 
 /// Quotes a request's name. Bold type is for what the picture shows.

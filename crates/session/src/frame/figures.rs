@@ -63,6 +63,8 @@ pub struct Figures {
     pub stale_advice: Option<String>,
     /// Statistics on derived copies of the data, such as search indexes. `None` if the design has none.
     pub copies: Option<crate::copy_figures::CopyFigures>,
+    /// `None` if the scenario has no rules.
+    pub rules: Option<crate::rule_figures::Rules>,
     /// Whether a log or a queue holds more events than are normally in transit.
     pub has_backlog: bool,
     /// The largest replication lag in milliseconds. `None` if there are no replicas whose lag is measured.

@@ -74,6 +74,10 @@ impl DescribeMessage for SqlMessage {
             SqlMessage::Rows { response, rows, .. } => {
                 reading.rows(ends.from, response, rows.iter().map(|row| (row.value, row.number)))
             }
+            SqlMessage::Statement(routed) => reading.request(&routed.request),
+            SqlMessage::Answer { response, answer, .. } => {
+                reading.result(ends.from, response, answer.rows_returned())
+            }
             SqlMessage::Inquire { transaction, .. } => {
                 in_doubt(reading, Purpose::Inquire, ends.sender?, *transaction)
             }

@@ -8,10 +8,12 @@ use crate::record::MySqlDisk;
 use crate::tables::Tables;
 use faultline_engine::Context;
 use faultline_engine::custody::{Effect, Release, Report, Write};
+use faultline_rows::key::IndexId;
 use faultline_workload::holding::{
     Custody, Held, Holder, Inspection, Medium, Reader, Span, StorageState, Visit, visit_writes,
 };
-use faultline_workload::operation::{KeyId, Request};
+use faultline_workload::operation::{KeyId, Request, Versioned};
+use faultline_workload::transaction::TransactionId;
 
 impl MySql {
     fn tables_in<'s>(&'s self, medium: Medium<'s, MySqlDisk>) -> &'s Tables {
@@ -66,6 +68,19 @@ impl MySql {
             let write = Write { key, id: cell.content.value, effect };
             ctx.report(Report::Stored { shard, write, version: cell.content.version });
         }
+        match entry.transaction.as_deref() {
+            Some(logged) if logged.id != TransactionId::default() => self.report_marks(logged, ctx),
+            // A range move copies marks with their rows, and removes them afterwards.
+            Some(logged)
+                if logged
+                    .changes
+                    .iter()
+                    .any(|own| own.key.index() == IndexId::MARKS && own.content.is_none()) =>
+            {
+                ctx.report(Report::Discarded { key: None, why: Release::Moved });
+            }
+            _ => {}
+        }
         if entry.change == Change::Remove {
             ctx.report(Report::Discarded { key: Some(entry.key), why: Release::Moved });
         }
@@ -74,15 +89,10 @@ impl MySql {
         else {
             return;
         };
-        for (key, cell) in
-            self.prepared().iter().filter(|part| part.id == aborted.id).flat_map(|part| &part.rows)
+        for (key, content) in
+            self.prepared().iter().filter(|part| part.id == aborted.id).flat_map(|part| part.contents())
         {
-            ctx.report(Report::Released {
-                key: *key,
-                id: cell.content.value,
-                reading: None,
-                why: Release::RolledBack,
-            });
+            ctx.report(Report::Released { key, id: content.value, reading: None, why: Release::RolledBack });
         }
     }
 }
@@ -91,15 +101,19 @@ impl Holder for MySql {
     type Disk = MySqlDisk;
 
     fn row(&self, medium: Medium<MySqlDisk>, key: KeyId, visit: Visit) {
-        let content = self.tables_in(medium).row(key).content;
+        let tables = self.tables_in(medium);
+        let content = match self.settings.keys.row_ids().and_then(|ids| ids.mark(key)) {
+            Some(mark) => tables.store().mark(&mark).map(Versioned::of_mark).unwrap_or_default(),
+            None => tables.row(key).content,
+        };
         if content.version > 0 && !self.has_given_away(key) {
             visit(Held::new(key, content, Custody::Table));
         }
     }
 
     fn pending(&self, medium: Medium<MySqlDisk>, visit: Visit) {
-        for (key, cell) in self.tables_in(medium).prepared().iter().flat_map(|part| &part.rows) {
-            visit(Held::new(*key, cell.content, Custody::Buffered));
+        for (key, content) in self.tables_in(medium).prepared().iter().flat_map(|part| part.contents()) {
+            visit(Held::new(key, content, Custody::Buffered));
         }
         match medium {
             Medium::Memory => {

@@ -476,10 +476,12 @@ impl MySql {
             } else {
                 self.role = ReplicationRole::Replica { source: Some(primary) };
             }
-            match self.role {
-                _ if self.group.is_some() => self.bootstrap_raft(ctx),
-                ReplicationRole::Replica { .. } => self.connect(ctx),
-                ReplicationRole::Primary => {}
+            if self.group.is_some() {
+                self.bootstrap_raft(ctx);
+            }
+            self.load_tables(ctx);
+            if self.group.is_none() && !self.is_primary() {
+                self.connect(ctx);
             }
         } else {
             self.recover(disk, ctx);
@@ -504,9 +506,14 @@ impl MySql {
         if !self.range.is_some_and(|range| range.contains(self.settings.point(key))) {
             return;
         }
-        let position = Position { epoch: self.epoch, sequence: self.logged_to() + 1 };
         let cell = Cell { content: Versioned::initial(number), bytes: 0, count: 1 };
-        let entry = Entry::new(position, key, Change::Write, cell, ctx.local_time());
+        self.preload(|position, now| Entry::new(position, key, Change::Write, cell, now), ctx);
+    }
+
+    /// Adds a transaction that was committed, replicated and synced before the run.
+    fn preload<P: SqlHost>(&mut self, entry: impl FnOnce(Position, u64) -> Entry, ctx: &mut Context<P>) {
+        let position = Position { epoch: self.epoch, sequence: self.logged_to() + 1 };
+        let entry = entry(position, ctx.local_time());
         self.log.push(entry.clone());
         self.execute(&entry);
         self.durable = position.sequence;

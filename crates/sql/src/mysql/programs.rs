@@ -10,12 +10,16 @@ use crate::binlog::{CommitStep, Entry, Logged};
 use crate::event::{SqlHost, SqlToken};
 use crate::message::{Routed, SqlMessage};
 use crate::shard_map::KeyRange;
+use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
 use faultline_rows::answer::{Answer, Work};
+use faultline_rows::key::{IndexId, Key};
 use faultline_rows::program::Call;
 use faultline_rows::storage::ReadOnly;
-use faultline_rows::store::{Change, Store};
+use faultline_rows::store::{Change, Content, Store};
+use faultline_rows::value::Row;
 use faultline_workload::operation::{Cause, Response, ServedBy, Versioned};
+use faultline_workload::sql_request::Note;
 use faultline_workload::statement::Answered;
 use faultline_workload::transaction::TransactionId;
 use std::rc::Rc;
@@ -27,8 +31,22 @@ pub(super) struct Program {
     answer: Option<Rc<Answer>>,
 }
 
+/// A statement that writes more entries than this has its pages at hand, and the further ones are cheaper. Illustrative.
+const ENTRIES_BEFORE_BULK: u64 = 16;
+const BULK_ENTRIES_PER_ROW_WRITE: u64 = 40;
+
 /// A statement that waits for a core, with its transaction if it ran on a primary.
 pub(super) type Evaluating = (PendingQuery, Option<TransactionId>);
+
+/// Returns the row of a mark among a transaction's changes, which have their rows in key order.
+fn row_of<'c>(changes: &'c [Change], mark: &Key) -> Option<&'c Row> {
+    let key = mark.marked().0;
+    let place = changes.partition_point(|own| own.key.index() == IndexId::SYSTEM || own.key < key);
+    changes
+        .get(place)
+        .filter(|own| own.key == key)
+        .and_then(|own| if let Some(Content::Row(row)) = &own.content { Some(row) } else { None })
+}
 
 impl Program {
     pub fn of(call: Rc<Call>) -> Rc<Program> {
@@ -45,6 +63,54 @@ impl MySql {
     /// Returns the committed rows of the tables that statements have created.
     pub fn store(&self) -> &Store {
         self.tables.store()
+    }
+
+    /// Loads the shard's part of the scenario's tables, as the first transaction of its history.
+    pub(super) fn load_tables<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
+        if let Some((database, range)) = self.settings.keys.database().zip(self.range) {
+            let logged =
+                Logged { initial: Some(database.initial(range.points())), ..Logged::internal(Vec::new()) };
+            self.preload(|position, now| Entry::of_transaction(position, logged, now), ctx);
+        }
+    }
+
+    /// Gives the marks of a transaction's rows their keys for observers, and the version of the commit.
+    pub(super) fn complete_marks(&self, changes: &mut [Change], version: u64) {
+        let Some(ids) = self.settings.keys.row_ids() else { return };
+        // Marks sort after all rows.
+        let (rows, marks) =
+            changes.split_at_mut(changes.iter().take_while(|own| own.mark().is_none()).count());
+        for Change { key, content, .. } in marks {
+            if let Some(Content::Mark(mark)) = content {
+                (mark.row, mark.version) = (ids.id(key, row_of(rows, key)).unwrap_or(0), version);
+            }
+        }
+    }
+
+    /// Tells observers of the tables' rows that a transaction commits or prepares.
+    pub(super) fn report_marks<P: SqlHost>(&self, logged: &Logged, ctx: &mut Context<P>) {
+        let shard = self.shard as u16;
+        let written = |own: &Change| {
+            own.mark().map(|mark| {
+                (
+                    own.key.clone(),
+                    mark,
+                    row_of(&logged.changes, &own.key).filter(|_| !mark.is_delete).cloned(),
+                )
+            })
+        };
+        let rows: Rc<[_]> = logged.changes.iter().filter_map(written).collect();
+        for (_, mark, _) in rows.iter().filter(|(_, mark, _)| mark.row > 0 && logged.stage.commits()) {
+            let effect = if mark.is_delete { Effect::Delete } else { Effect::Set };
+            ctx.report(Report::Stored {
+                shard,
+                write: Write { key: mark.row, id: mark.write, effect },
+                version: mark.version,
+            });
+        }
+        if !rows.is_empty() {
+            ctx.note(Note::Stored { shard, rows });
+        }
     }
 
     pub fn on_statement<P: SqlHost>(&mut self, proxy: NodeId, routed: Routed, ctx: &mut Context<P>) {
@@ -90,9 +156,16 @@ impl MySql {
     pub(super) fn charge<P: SqlHost>(
         &mut self,
         (query, id): Evaluating,
-        answer: Rc<Answer>,
+        mut answer: Rc<Answer>,
         ctx: &mut Context<P>,
     ) {
+        if let Answer { result: Ok(output), work, .. } = Rc::make_mut(&mut answer) {
+            work.rows_examined += std::mem::take(&mut output.unsimulated_rows);
+            for read in output.reads.iter_mut().flat_map(|reads| &mut reads.rows) {
+                read.mark = self.store().mark(&read.key).unwrap_or_default();
+                (read.shard, read.is_at_replica) = (self.shard as u16, !self.is_primary());
+            }
+        }
         let Work { rows_examined, entries_written, .. } = answer.work;
         let program = query
             .program
@@ -104,8 +177,10 @@ impl MySql {
         }
         let services = &self.settings.services;
         let reading = services.row.sample(ctx.random()).0.saturating_mul(rows_examined);
-        let writing = (services.write.sample(ctx.random()).0 / ENTRIES_PER_ROW_WRITE)
-            .saturating_mul(entries_written.saturating_sub(1));
+        let (write, first) =
+            (services.write.sample(ctx.random()).0, entries_written.min(ENTRIES_BEFORE_BULK));
+        let writing = (write / ENTRIES_PER_ROW_WRITE * first.saturating_sub(1))
+            .saturating_add((write / BULK_ENTRIES_PER_ROW_WRITE).saturating_mul(entries_written - first));
         match self.evaluating.insert(ctx.monotonic(), evaluating) {
             Ok(operation) => ctx.submit_work(
                 SimDuration(reading.saturating_add(writing)).min(QUERY_TIME_MAX),

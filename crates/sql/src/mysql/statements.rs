@@ -328,7 +328,7 @@ impl MySql {
         let session = self.transactions.as_ref().and_then(|transactions| transactions.sessions.get(&id));
         session.is_some_and(|session| {
             session.state == State::Active && session.statement.is_none() && session.used <= since
-        })
+        }) && self.evaluating.iter().all(|(_, own)| *own != Some(id))
     }
 
     pub(super) fn state_of(&self, id: TransactionId) -> Option<State> {

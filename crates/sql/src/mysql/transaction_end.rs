@@ -100,7 +100,9 @@ impl MySql {
                 self.confirm(&query, ctx);
                 self.make_visible(id, 0, ctx);
             }
-            Some(rows) => self.write_transaction(Logged { id, stage, rows, changes }, Some(query), ctx),
+            Some(rows) => {
+                self.write_transaction(Logged { id, stage, rows, changes, initial: None }, Some(query), ctx)
+            }
             None => {}
         }
     }
@@ -172,6 +174,7 @@ impl MySql {
         if logged.stage.commits() {
             logged.rows.iter_mut().for_each(|(_, cell)| cell.content.version = position.version());
         }
+        self.complete_marks(&mut logged.changes, if logged.stage.commits() { position.version() } else { 0 });
         self.set_state(id, State::Logging);
         self.enter(Entry::of_transaction(position, logged, ctx.local_time()), query, Some(id), ctx);
     }
@@ -305,6 +308,6 @@ impl MySql {
         }
         let part = self.prepared().iter().find(|part| part.id == id && stage.commits());
         let (rows, changes) = part.map(|part| (part.rows.clone(), part.changes.clone())).unwrap_or_default();
-        self.write_transaction(Logged { id, stage, rows, changes }, query, ctx);
+        self.write_transaction(Logged { id, stage, rows, changes, initial: None }, query, ctx);
     }
 }

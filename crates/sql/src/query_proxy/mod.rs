@@ -169,7 +169,7 @@ impl QueryProxy {
             sent: PendingTable::new(attempt_timeout, settings.proxy_in_flight_max * calls_per_query),
             transactions: BTreeMap::new(),
             programs: BTreeMap::new(),
-            schema: None,
+            schema: settings.keys.database().and_then(|database| database.initial(0..=u32::MAX).schema()),
             decisions: Decisions::default(),
             abandoned: Abandoned::default(),
             budget: RetryBudget::default(),

@@ -8,7 +8,7 @@ use super::{Awaiter, QueryProxy, REDIRECT_FIRST, REDIRECTS_MAX, Sent};
 use crate::event::{Part, SqlHost, SqlTimer};
 use crate::message::{Routed, SqlMessage};
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
-use faultline_rows::answer::{Answer, SqlError, Work};
+use faultline_rows::answer::{Answer, Output, Reads, SqlError, Work};
 use faultline_rows::program::{Call, Program, RollBackTo, Schema, Scope, Shards, Stop, version_of};
 use faultline_workload::operation::{
     Cause, OperationId, OperationKind, Outcome, Request, Response, ServedBy,
@@ -95,6 +95,10 @@ impl Shards for Replay<'_> {
 }
 
 impl QueryProxy {
+    pub fn has_open_transactions(&self) -> bool {
+        !self.transactions.is_empty() || !self.programs.is_empty()
+    }
+
     pub fn on_call<P: SqlHost>(
         &mut self,
         client: NodeId,
@@ -331,10 +335,10 @@ impl QueryProxy {
     fn answer_program<P: SqlHost>(
         &mut self,
         id: OperationId,
-        result: Result<faultline_rows::answer::Output, SqlError>,
+        result: Result<Output, SqlError>,
         ctx: &mut Context<P>,
     ) {
-        let Some(Running { client, request, transaction, work, served_by, latest_schema, .. }) =
+        let Some(Running { client, request, transaction, work, served_by, latest_schema, rounds, .. }) =
             self.programs.remove(&id)
         else {
             return;
@@ -342,7 +346,14 @@ impl QueryProxy {
         if result.is_ok() {
             self.schema = latest_schema;
         }
-        let answer = Rc::new(Answer { work, ..Answer::new(result) });
+        let mut reads: Option<Box<Reads>> = None;
+        for own in rounds.iter().flatten().flat_map(|answer| &answer.result).flat_map(|output| &output.reads)
+        {
+            let all = reads.get_or_insert_default();
+            all.rows.extend_from_slice(&own.rows);
+            all.is_partial |= own.is_partial;
+        }
+        let answer = Rc::new(Answer { work, ..Answer::new(result.map(|output| Output { reads, ..output })) });
         match transaction {
             Some(own) if request.transaction.is_none() => return self.commit_with(own, answer, ctx),
             Some(own) => self.end_round(own),

@@ -94,8 +94,10 @@ impl Manager {
     /// Gives a recovered transaction its changes of tables, and the locks on them.
     pub fn recover_changes(&mut self, id: TransactionId, changes: &[Change]) {
         for change in changes {
-            self.locks
-                .grant(&Record::Entry(change.key.clone()), Lock::new(id, Mode::Exclusive, Span::NextKey));
+            if change.key.index() != IndexId::MARKS {
+                self.locks
+                    .grant(&Record::Entry(change.key.clone()), Lock::new(id, Mode::Exclusive, Span::NextKey));
+            }
             self.write_entry(
                 id,
                 0,
@@ -341,6 +343,11 @@ impl Storage for View<'_> {
     }
 
     fn write(&mut self, key: Key, stored: Option<Stored>) -> Result<(), program::Stop> {
+        // The lock on its row protects a mark.
+        if key.index() == IndexId::MARKS {
+            self.manager.write_entry(self.id, self.running.call.session.step, key, stored);
+            return Ok(());
+        }
         let locked = if self.is_innodb() {
             self.prepare_in_innodb(&key)
         } else {

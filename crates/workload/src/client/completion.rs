@@ -57,7 +57,7 @@ impl Client {
             }
         }
         let done = self.ended(waiting, stepped.last().outcome);
-        ctx.output(ClientEvent::Concluded { done, has_writes: steps.writes().next().is_some() });
+        ctx.output(ClientEvent::Concluded { done, has_writes: steps.has_writes() });
     }
 
     /// Builds the completion record of an operation from its response.
@@ -95,7 +95,7 @@ impl Client {
         if let Some(steps @ Steps(_, Some(_))) = &waiting.steps {
             let writes = self.unanswered(waiting, outcome).filter(|done| done.kind.is_write());
             writes.for_each(|done| ctx.output(ClientEvent::Step(done)));
-            let (done, has_writes) = (self.ended(waiting, outcome), steps.writes().next().is_some());
+            let (done, has_writes) = (self.ended(waiting, outcome), steps.has_writes());
             return ctx.output(ClientEvent::Concluded { done, has_writes });
         }
         let mut ended = self.unanswered(waiting, outcome).peekable();
@@ -126,7 +126,9 @@ impl Client {
             outcome,
             result: waiting
                 .named
-                .filter(|_| self.is_of_table(request))
+                .filter(|_| {
+                    self.is_of_table(request) || matches!(kind, OperationKind::Query | OperationKind::Execute)
+                })
                 .map_or_else(Versioned::default, marked_with_plan),
             endpoint: self.route.node(waiting.endpoint),
             served_by: ServedBy::default(),

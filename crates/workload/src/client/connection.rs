@@ -19,7 +19,7 @@ impl Client {
             return self.route.send_batch(endpoint, &batch, ctx);
         }
         match &waiting.steps {
-            None if let Some(call) = &waiting.call => {
+            _ if let Some(call) = &waiting.call => {
                 self.route.send_statement(endpoint, Statement { request, call: (**call).clone() }, ctx)
             }
             Some(steps) => {

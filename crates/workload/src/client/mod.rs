@@ -40,6 +40,7 @@ use super::operation::{
 };
 use super::probe::{Probe, Prober};
 use super::route::{Route, Topology};
+use super::sql_request::SqlRequest;
 use super::statement::{Call, Statement};
 use super::statements::Work;
 use super::steps::Steps;
@@ -82,6 +83,8 @@ struct PendingOperation {
     steps: Option<Steps>,
     /// The SQL or CQL statement that `request` stands for.
     call: Option<Box<Call>>,
+    /// The progress of a request that is one SQL statement, if the client sends that to the database itself.
+    sql: Option<Box<SqlRequest>>,
     /// The request's index among the workload's named ones, if it has a name.
     named: Option<u8>,
     invoked: SimTime,
@@ -536,6 +539,7 @@ impl Client {
             request,
             steps: None,
             call: None,
+            sql: None,
             named: None,
             invoked,
             endpoint: 0,
@@ -561,7 +565,11 @@ impl Client {
                     self.poll_again(follow, ctx);
                 }
                 self.report_finished(&waiting, busy, Work::default(), ctx);
-                ctx.output(ClientEvent::Completed(self.ended(&waiting, busy)));
+                let done = self.ended(&waiting, busy);
+                ctx.output(match waiting.steps.filter(|steps| steps.sql().is_some()) {
+                    Some(steps) => ClientEvent::Concluded { done, has_writes: steps.has_writes() },
+                    None => ClientEvent::Completed(done),
+                });
                 None
             }
         };

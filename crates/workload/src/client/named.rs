@@ -12,6 +12,8 @@ use faultline_tables::result::Join;
 
 /// Maximum number of calls that the unfinished requests of all clients have in all. It bounds their memory.
 const CALLS_MAX: usize = 600_000;
+/// The serial number of a script's first statement, which makes its new keys differ from those of generated requests.
+const SCRIPT_SERIAL: u64 = 5_000_000;
 
 impl Client {
     pub(super) fn start_named<P: ClientHost>(
@@ -22,6 +24,9 @@ impl Client {
         ctx: &mut Context<P>,
     ) {
         let Expansion { mut steps, copies, is_too_large } = expansion;
+        if steps.sql().is_some() && self.settings.runs_statements {
+            return self.start_sql(number, steps, scripted, ctx);
+        }
         if steps.writes().next().is_some() && self.is_poisoned(ctx) {
             let poisoned = |step: &Request| {
                 if step.is_write() { Request { rows: MALFORMED_ROWS, ..*step } } else { *step }
@@ -52,13 +57,17 @@ impl Client {
         scripted: ScriptedRequest,
         ctx: &mut Context<P>,
     ) {
-        let (Request { id, rows: plan, .. }, Some(catalog)) =
-            (scripted.request, self.generator.keys().catalog())
-        else {
-            return;
+        let (Request { id, rows: plan, .. }, keys) = (scripted.request, self.generator.keys());
+        let seed = Seed::of_script(plan.into());
+        let invocation = keys
+            .database()
+            .and_then(|own| own.invoke(plan.into(), seed.0, SCRIPT_SERIAL + u64::from(plan), false));
+        let expansion = match (invocation, keys.catalog()) {
+            (Some(invocation), _) => Expansion::of(crate::sql_request::steps_of(invocation, id)),
+            (None, Some(catalog)) => expand(catalog, plan.into(), seed, id),
+            (None, None) => return,
         };
-        let expansion = expand(catalog, plan.into(), Seed::of_script(plan.into()), id);
-        self.start_named(plan as u8, expansion, Some(scripted), ctx);
+        self.start_named(plan.min(u8::MAX.into()) as u8, expansion, Some(scripted), ctx);
         self.arm_time_out(ctx);
     }
 

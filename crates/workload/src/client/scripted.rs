@@ -24,7 +24,9 @@ pub struct ScriptedRequest {
 impl Client {
     pub fn on_scripted<P: ClientHost>(&mut self, scripted: ScriptedRequest, ctx: &mut Context<P>) {
         let mut request = scripted.request;
-        if request.kind == OperationKind::Select && self.is_of_table(&request) {
+        if request.kind == OperationKind::Query
+            || request.kind == OperationKind::Select && self.is_of_table(&request)
+        {
             return self.start_scripted_statement(scripted, ctx);
         }
         if self.transaction.is_some() || !request.kind.is_of_rows() {

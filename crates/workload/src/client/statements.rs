@@ -1,8 +1,11 @@
-//! The SQL and CQL statements that somebody types. They take the same route as all other requests of a client.
+//! The SQL and CQL statements that a client sends to a store itself: those that somebody types, and requests of one
+//! statement. They take the same route as all other requests.
 
 use super::{Client, ClientHost, PendingOperation, ScriptedRequest};
 use crate::operation::{OperationId, Outcome, Response, Versioned};
+use crate::sql_request::{Next, SqlRequest};
 use crate::statement::{Answered, Statement};
+use crate::steps::{Stepped, Steps};
 use faultline_engine::Context;
 use faultline_rows::answer::Answer;
 use std::rc::Rc;
@@ -34,11 +37,45 @@ impl Client {
         }
     }
 
+    pub(super) fn start_sql<P: ClientHost>(
+        &mut self,
+        number: u8,
+        steps: Steps,
+        scripted: Option<ScriptedRequest>,
+        ctx: &mut Context<P>,
+    ) {
+        let mut sql = Box::new(SqlRequest::new(steps.clone()));
+        let waiting = self.invoked(steps.0[0], ctx);
+        let Next::Send(_, call) = sql.next(ctx) else { return };
+        let waiting = PendingOperation {
+            steps: Some(steps),
+            call: call.map(Box::new),
+            sql: Some(sql),
+            named: Some(number),
+            ..waiting
+        };
+        let waiting =
+            scripted.into_iter().fold(waiting, |waiting, scripted| self.scripted(waiting, scripted));
+        if let Some(ticket) = self.admit(waiting, ctx) {
+            self.send_first(ticket, ctx);
+            self.arm_time_out(ctx);
+        }
+    }
+
     pub fn on_answered<P: ClientHost>(
         &mut self,
         Answered { response, answer }: Answered,
         ctx: &mut Context<P>,
     ) {
+        if let Some(waiting) = self.ticket_of(response.id).and_then(|ticket| self.pending.get_mut(ticket))
+            && let Some(mut sql) = waiting.sql.take()
+        {
+            let endpoint = waiting.endpoint;
+            sql.take(&waiting.request, response, Some(answer), ctx);
+            let Next::End(outcome) = sql.next(ctx) else { unreachable!("the request has one statement") };
+            self.route.answered(endpoint);
+            return self.on_stepped(&Stepped([sql.response(outcome)].into()), ctx);
+        }
         // The trace hash covers the result through its digest.
         self.on_response(Response { result: Versioned::of(answer.digest(), 0), ..response }, ctx);
         if let Some(ended) =

@@ -256,11 +256,15 @@ impl Ring {
     }
 
     /// Sends a statement to a node without waiting. Returns its result instead if it needs no node.
-    pub fn send(&mut self, node: u16, text: &str) -> Result<OperationId, Result<answer::Output, SqlError>> {
+    pub fn send(
+        &mut self,
+        node: u16,
+        text: &str,
+    ) -> Result<OperationId, Box<Result<answer::Output, SqlError>>> {
         self.sent += 1;
         let id = OperationId::new(0, self.sent);
         match self.connection.prepare(text, self.now_us(), self.sent) {
-            Prepared::Done(result) => return Err(result),
+            Prepared::Done(result) => return Err(Box::new(result)),
             Prepared::Send(call) => {
                 self.order(CLIENT.0, Order::Send(NodeId(node), RingMessage::Statement { id, call }))
             }
@@ -293,7 +297,7 @@ impl Ring {
     pub fn try_at(&mut self, node: u16, text: &str) -> Result<answer::Output, Failure> {
         match self.send(node, text) {
             Ok(id) => self.finish(id),
-            Err(result) => result.map_err(|error| Failure::Refused(error.message)),
+            Err(result) => (*result).map_err(|error| Failure::Refused(error.message)),
         }
     }
 

@@ -1,7 +1,15 @@
 //! Cuts lines into statements and commands. It knows only what can hide a `;`: quotes, comments and CQL's batches.
 
-use crate::store::Language;
-use faultline_relational::STATEMENT_BYTES_MAX;
+/// The size of the longest statement, in bytes.
+pub const STATEMENT_BYTES_MAX: usize = 4 << 20;
+
+/// The server whose quotes and comments a text has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Syntax {
+    MySql,
+    PostgreSql,
+    Cql,
+}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Piece {
@@ -19,23 +27,26 @@ enum Within {
 
 #[derive(Clone, Debug)]
 pub struct Splitter {
-    language: Language,
+    syntax: Syntax,
     within: Within,
     /// The statement so far. It is empty while there are only comments, and stops growing just past the parsers' limit.
     text: String,
     /// The first two words of the statement, and the last two, in capitals.
     first_words: Vec<String>,
     last_words: [String; 2],
+    /// The comment at the end of the last line, if it is outside any statement.
+    pub free_comment: Option<String>,
 }
 
 impl Splitter {
-    pub fn new(language: Language) -> Splitter {
+    pub fn new(syntax: Syntax) -> Splitter {
         Splitter {
-            language,
+            syntax,
             within: Within::Code,
             text: String::new(),
             first_words: Vec::new(),
             last_words: Default::default(),
+            free_comment: None,
         }
     }
 
@@ -45,6 +56,7 @@ impl Splitter {
 
     /// Takes one line, with its line break if it has one, and returns what it completes.
     pub fn push(&mut self, line: &str) -> Vec<Piece> {
+        self.free_comment = None;
         if let Some(command) = line.trim().strip_prefix('\\').filter(|_| self.within == Within::Code) {
             return self.finish().into_iter().chain([Piece::Command(command.to_string())]).collect();
         }
@@ -66,7 +78,7 @@ impl Splitter {
 
     /// Returns the statement that has not ended with a `;`, if there is one.
     pub fn finish(&mut self) -> Option<Piece> {
-        let Splitter { text, within, .. } = std::mem::replace(self, Splitter::new(self.language));
+        let Splitter { text, within, .. } = std::mem::replace(self, Splitter::new(self.syntax));
         match within {
             // The parser reports it. Otherwise the rest of a script would vanish without a word.
             Within::Comment { .. } if text.is_empty() => Some(Piece::Statement("/*".to_string())),
@@ -75,7 +87,7 @@ impl Splitter {
     }
 
     fn is_within_batch(&self) -> bool {
-        self.language == Language::Cql
+        self.syntax == Syntax::Cql
             && self.first_words.first().is_some_and(|word| word == "BEGIN")
             && self
                 .first_words
@@ -97,7 +109,7 @@ impl Splitter {
                 (length, true)
             }
             Within::Quotes { .. } => (letters(1), true),
-            Within::Comment { depth } if rest.starts_with("/*") && self.language == Language::POSTGRESQL => {
+            Within::Comment { depth } if rest.starts_with("/*") && self.syntax == Syntax::PostgreSql => {
                 *depth = depth.saturating_add(1);
                 (2, false)
             }
@@ -113,15 +125,16 @@ impl Splitter {
     }
 
     fn scan_code(&mut self, rest: &str) -> (usize, bool) {
-        let is_mysql = self.language == Language::MYSQL;
+        let is_mysql = self.syntax == Syntax::MySql;
         let is_of_word = |letter: char| letter.is_alphanumeric() || letter == '_';
         let is_line_comment = match rest.strip_prefix("--") {
             // To MySQL, `1--1` is a subtraction.
             Some(after) => !is_mysql || after.chars().next().is_none_or(char::is_whitespace),
-            None => {
-                is_mysql && rest.starts_with('#') || self.language == Language::Cql && rest.starts_with("//")
-            }
+            None => is_mysql && rest.starts_with('#') || self.syntax == Syntax::Cql && rest.starts_with("//"),
         };
+        if is_line_comment && self.text.is_empty() {
+            self.free_comment = Some(rest.trim_start_matches(['-', '#', '/']).to_string());
+        }
         let mut quote = |opening: usize, end: &str, has_escapes: bool| {
             self.within = Within::Quotes { end: end.to_string(), has_escapes };
             (opening, true)
@@ -135,7 +148,7 @@ impl Splitter {
             }
             '\'' | '"' => quote(1, &rest[..1], is_mysql),
             '`' if is_mysql => quote(1, "`", false),
-            'e' | 'E' if self.language == Language::POSTGRESQL && rest[1..].starts_with('\'') => {
+            'e' | 'E' if self.syntax == Syntax::PostgreSql && rest[1..].starts_with('\'') => {
                 quote(2, "'", true)
             }
             '$' if !is_mysql => {
@@ -145,7 +158,7 @@ impl Splitter {
             }
             _ if is_of_word(first) => {
                 let length = rest.find(|letter| !is_of_word(letter) && letter != '$').unwrap_or(rest.len());
-                if self.language == Language::Cql {
+                if self.syntax == Syntax::Cql {
                     self.note_word(rest[..length].to_ascii_uppercase());
                 }
                 (length, true)

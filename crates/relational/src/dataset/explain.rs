@@ -1,0 +1,259 @@
+//! Explains a request from its plans: the shards and the indexes that its statements use, and what would be better.
+
+use super::Dataset;
+use super::domains::columns_in;
+use crate::bind::{Action, Bound, Main, Modify};
+use crate::expr::{Comparison, Expr, OWN_ROW, Op};
+use crate::plan::{Access, Plan, Scan, SortKey};
+use crate::planner::Planner;
+use crate::planner::access::{choose, equal_values};
+use crate::planner::reach::{Reach, given_values, reach, routed_scans};
+use crate::schema::{ForeignKey, Index, Placement, Serves, Table};
+use faultline_rows::answer::SqlError;
+use faultline_rows::database::{TableScan, Trial, TrialRoute};
+use faultline_rows::storage::Purpose;
+use std::rc::Rc;
+
+/// The fewest values with which a column spreads rows over shards.
+const SHARD_KEY_VALUES_MIN: u64 = 16;
+
+/// Returns each statement of a request, bound with typical arguments.
+fn bound_statements(dataset: &Dataset, request: usize) -> Result<Vec<Bound>, SqlError> {
+    let (tables, Some(Some(own))) = (&dataset.tables, dataset.requests.get(request)) else {
+        return Ok(Vec::new());
+    };
+    let sample = Vec::from_iter(own.draws.iter().map(|draw| draw.value(1, 0, false)));
+    let bound = own.statements.iter().map(|template| template.statement(&sample).bound(&tables.schema));
+    bound.map(|bound| bound.map_err(|error| error.in_dialect(tables.dialect))).collect()
+}
+
+fn optimized(bound: &Bound, planner: Planner) -> Plan {
+    let mut plan = match &bound.main {
+        Main::Query(query) => query.plan.clone(),
+        Main::Modify(modify) => modify.input.clone(),
+    };
+    planner.optimize(&mut plan);
+    plan
+}
+
+pub(super) fn plan(dataset: &Dataset, request: usize) -> Result<Trial, SqlError> {
+    let (mut trial, dialect) = (Trial::default(), dataset.tables.dialect);
+    // With so many shards, different values hardly ever share one.
+    let ranges = Vec::from_iter((0..1024_u32).map(|shard| shard << 22..=shard << 22 | u32::MAX >> 10));
+    for bound in bound_statements(dataset, request)? {
+        optimized(&bound, Planner { dialect, shards: Some(&ranges) }).walk(&mut |plan| {
+            trial.routes.extend(if let Plan::Remote(remote) = plan { Some(route(remote)) } else { None })
+        });
+        let (plan, mut order) = (optimized(&bound, Planner { dialect, shards: None }), &[][..]);
+        plan.walk(&mut |plan| match plan {
+            Plan::Scan(scan) => trial.scans.push(described(dataset, scan, std::mem::take(&mut order))),
+            Plan::Sort { keys, input } => {
+                trial.is_sorted = true;
+                order = if matches!(**input, Plan::Scan(_)) { keys } else { &[] };
+            }
+            _ => {}
+        });
+        let main = if let Main::Modify(modify) = &bound.main { Some(&**modify) } else { None };
+        if let Some(deleted) = main.filter(|modify| matches!(modify.action, Action::Delete)) {
+            let children = dataset.tables.schema.references_to(deleted.table.id);
+            trial.scans.extend(children.map(|(child, key)| search_for_children(dataset, child, key)));
+        }
+        bound
+            .writes
+            .iter()
+            .map(|(_, write)| write)
+            .chain(main)
+            .for_each(|modify| add_write(modify, &mut trial));
+    }
+    Ok(trial)
+}
+
+fn search_for_children(dataset: &Dataset, child: &Rc<Table>, key: &ForeignKey) -> TableScan {
+    let equals = |column: &usize| {
+        let own = child.own(*column);
+        Expr::condition(Op::Compare(Comparison::Equal, own.ty.collation()), vec![own, Expr::null()])
+    };
+    let (table, conditions) = (Rc::clone(child), key.columns.iter().map(equals).collect());
+    let mut scan =
+        Scan { source: OWN_ROW, table, purpose: Purpose::Read, access: Access::default(), conditions };
+    scan.access = choose(&scan, &[]).0;
+    TableScan { is_for_foreign_key: true, is_routed: true, ..described(dataset, &scan, &[]) }
+}
+
+fn route(plan: &Plan) -> TrialRoute {
+    let mut tables = Vec::new();
+    plan.walk(&mut |plan| {
+        tables.extend(if let Plan::Scan(scan) = plan { Some(scan.table.name.clone()) } else { None })
+    });
+    let reaches = routed_scans(plan).into_iter().map(|(scan, conditions)| (reach(scan, &conditions), scan));
+    let (reach, lookup) = match reaches.min_by_key(|(reach, _)| *reach) {
+        Some((Reach::One, _)) => ("one", None),
+        Some((Reach::Some, _)) => ("some", None),
+        Some((Reach::Lookup(place), scan)) => ("lookup", Some(scan.table.indexes[place].name.clone())),
+        Some((Reach::Every, _)) => ("every", None),
+        Some((Reach::Reference, _)) | None => ("reference", None),
+    };
+    TrialRoute { tables, reach, lookup }
+}
+
+fn add_write(Modify { table, action, input, .. }: &Modify, trial: &mut Trial) {
+    trial.writes = true;
+    if let Action::Insert { rows, .. } = action {
+        let reach = match rows.len() {
+            _ if table.placement == Placement::Reference => "reference",
+            1 if matches!(input, Plan::Unit) => "one",
+            _ => "some",
+        };
+        trial.routes.push(TrialRoute { tables: vec![table.name.clone()], reach, lookup: None });
+    }
+    for index in &table.indexes[1..] {
+        let mut columns = Vec::from_iter(
+            index.parts.iter().flat_map(|part| columns_in(&part.value)).chain(table.primary_key()),
+        );
+        columns.extend(index.entries.iter().flat_map(|_| table.shard_key()));
+        if !matches!(action, Action::Update(all) if !all.iter().any(|(column, _)| columns.contains(column))) {
+            let written = if index.entries.is_some() {
+                &mut trial.global_indexes_written
+            } else {
+                &mut trial.local_indexes_written
+            };
+            written.push(index.name.clone());
+        }
+    }
+}
+
+/// Returns for each statement how many times more rows it returns or writes in the declared tables, and its limit.
+pub(super) fn growths(dataset: &Dataset, request: usize) -> Result<Vec<(f64, f64)>, SqlError> {
+    fn limit(plan: &Plan) -> f64 {
+        match (plan, &plan.parts().0[..]) {
+            (Plan::Limit { count: Some(count), .. }, _) => *count as f64,
+            (_, [input]) => limit(input),
+            _ => f64::MAX,
+        }
+    }
+    let planner = Planner { dialect: dataset.tables.dialect, shards: None };
+    let plans = bound_statements(dataset, request)?.into_iter().map(|bound| optimized(&bound, planner));
+    Ok(plans.map(|plan| (growth(&plan), limit(&plan))).collect())
+}
+
+fn growth(plan: &Plan) -> f64 {
+    let of_inputs = plan.parts().0.into_iter().map(growth);
+    match plan {
+        Plan::Scan(scan) => scan.table.scale.as_ref().map_or(1.0, |scale| {
+            let fixed = (0..scan.table.columns.len()).filter(|column| is_equal(scan, *column));
+            (scale.rows / fixed.map(|column| scale.values[column]).product::<f64>()).max(1.0)
+        }),
+        Plan::Join(join) if join.keys.is_none() => of_inputs.product(),
+        Plan::Aggregate { input, groups, .. } => {
+            let of_group = |group: &Expr| {
+                let mut factor = f64::MAX;
+                input.walk(&mut |plan| match (plan, &group.op) {
+                    (Plan::Scan(scan), Op::Column(source, column)) if scan.source == *source => {
+                        factor = scan.table.scale.as_ref().map_or(1.0, |scale| scale.values[*column]);
+                    }
+                    _ => {}
+                });
+                factor
+            };
+            growth(input).min(groups.iter().map(of_group).product())
+        }
+        _ => of_inputs.fold(1.0, f64::max),
+    }
+}
+
+fn is_equal(scan: &Scan, column: usize) -> bool {
+    equal_values(scan.conditions.iter(), &scan.table.own(column).at(scan.source), scan.source).is_some()
+}
+
+/// Returns the columns of the best index for a scan whose rows are sorted by `order`: those that it fixes, and then
+/// one with a range, or else those of the order.
+fn best_columns(scan: &Scan, candidates: &[usize], order: &[SortKey]) -> Vec<usize> {
+    let (mut columns, conditions) = (
+        Vec::from_iter(candidates.iter().copied().filter(|own| is_equal(scan, *own))),
+        Vec::from_iter(&scan.conditions),
+    );
+    let has_range = |column: &usize| {
+        let own = scan.table.own(*column).at(scan.source);
+        let is_range = |op: &Op| {
+            !matches!(op, Op::Compare(Comparison::Equal | Comparison::NotEqual | Comparison::Same, _))
+        };
+        scan.conditions.iter().any(|test| {
+            matches!(test.op, Op::Compare(..)) && is_range(&test.op) && test.arguments.contains(&own)
+        })
+    };
+    let has_list = columns
+        .iter()
+        .any(|own| given_values(scan, &conditions, *own).is_some_and(|values| values.len() > 1));
+    let sorted = order.iter().map(|key| match key.value.op {
+        Op::Column(_, column) if key.order.is_descending == order[0].order.is_descending => Some(column),
+        _ => None,
+    });
+    let last = match candidates.iter().copied().find(|own| !columns.contains(own) && has_range(own)) {
+        Some(column) => vec![column],
+        None => sorted.collect::<Option<Vec<_>>>().filter(|_| !has_list).unwrap_or_default(),
+    };
+    let last = Vec::from_iter(last.into_iter().filter(|own| !columns.contains(own)));
+    columns.extend(last);
+    columns.truncate(4);
+    columns
+}
+
+fn described(dataset: &Dataset, scan: &Scan, order: &[SortKey]) -> TableScan {
+    let (table, access, conditions) = (&scan.table, &scan.access, Vec::from_iter(&scan.conditions));
+    let (index, has_range) = (&table.indexes[access.index], access.lower.is_some() || access.upper.is_some());
+    let used = &index.parts[..access.equal.len() + usize::from(has_range)];
+    let sought = Vec::from_iter(used.iter().flat_map(|part| columns_in(&part.value)));
+    let has_part = |test: &dyn Fn(&Expr) -> bool| {
+        scan.conditions.iter().any(|condition| condition.any(&|part| test(part)))
+    };
+    let own = |column: usize| table.own(column).at(scan.source);
+    let filtered = Vec::from_iter(
+        (0..table.columns.len())
+            .filter(|column| !sought.contains(column) && has_part(&|part| *part == own(*column))),
+    );
+    let name = |column: usize| table.columns[column].name.clone();
+    let names = |columns: &[usize]| Vec::from_iter(columns.iter().copied().map(name));
+    let best = best_columns(scan, &[&sought[..], &filtered].concat(), order);
+    let exists = |index: &Index| {
+        index.conditions.is_empty()
+            && index.serves == Serves::Order
+            && index.columns().is_some_and(|own| own.starts_with(&best))
+    };
+    let cure = (!access.is_unique(index) && !table.indexes.iter().any(exists)).then(|| {
+        let (quoted, best) = (|name: &String| dataset.tables.dialect.quoted(name), names(&best));
+        let (name, list) =
+            (format!("{}_by_{}", table.name, best.join("_")), Vec::from_iter(best.iter().map(quoted)));
+        (format!("CREATE INDEX {} ON {} ({});", quoted(&name), quoted(&table.name), list.join(", ")), best)
+    });
+    let lookup = if let Reach::Lookup(place) = reach(scan, &conditions) {
+        Some(table.indexes[place].name.clone())
+    } else {
+        None
+    };
+    let is_selective = |column: &usize| {
+        let domain = dataset.tables.domains.of(table.id, *column);
+        given_values(scan, &conditions, *column).is_some()
+            && domain.is_some_and(|(own, _)| own.declared >= SHARD_KEY_VALUES_MIN)
+    };
+    let is_converted = |column: &usize| {
+        table.columns[*column].ty.is_text()
+            && table.indexes.iter().any(|index| index.parts[0].column() == Some(*column))
+            && has_part(&|part| {
+                matches!(part.op, Op::Cast(_)) && !part.ty.is_text() && part.arguments == [own(*column)]
+            })
+    };
+    TableScan {
+        table: table.name.clone(),
+        index: (access.index > 0)
+            .then(|| index.name.clone())
+            .or_else(|| (!sought.is_empty()).then(|| "PRIMARY".to_string())),
+        is_routed: lookup.is_some() || table.shard_key().into_iter().all(|column| is_equal(scan, column)),
+        is_for_foreign_key: false,
+        lookup,
+        selective: sought.iter().chain(&filtered).copied().find(is_selective).map(name),
+        converted: filtered.iter().copied().find(is_converted).map(name),
+        sought: names(&sought),
+        filtered: names(&filtered),
+        cure,
+    }
+}

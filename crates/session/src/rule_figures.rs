@@ -1,0 +1,43 @@
+//! The state of a scenario's rules, for the headline and the closing sentence.
+
+use faultline_cluster::run::ClusterRun;
+use faultline_measure::written::whole;
+use faultline_scenario::Scenario;
+use faultline_scenario::promise::Promise;
+use faultline_texts::text;
+use serde::{Deserialize, Serialize};
+
+/// The worst state of any rule. Greater is worse.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Rules {
+    Kept,
+    /// The run is not over.
+    Pending,
+    Undecided,
+    /// With the number of rows that the rule finds.
+    Broken(u64),
+}
+
+impl Rules {
+    /// Returns `None` if the scenario has no rule about a design's tables.
+    pub(crate) fn of(scenario: &Scenario, run: &ClusterRun, is_over: bool) -> Option<Rules> {
+        run.database()?;
+        let state = |promise| match promise {
+            Promise::NoRows { .. } if !is_over => Some(Rules::Pending),
+            Promise::NoRows { query } => Some(match run.rows_found_by(query) {
+                None => Rules::Undecided,
+                Some(0) => Rules::Kept,
+                Some(count) => Rules::Broken(count),
+            }),
+            _ => None,
+        };
+        scenario.checks.promised().filter_map(state).max()
+    }
+
+    /// Returns a headline, a sentence and a remedy, if a rule is broken.
+    pub(crate) fn wrong(self) -> Option<(String, String, &'static str)> {
+        let Rules::Broken(count) = self else { return None };
+        let sentence = text!("ending.rule-broken", count, rows = whole(count));
+        Some((text!("question.rule-broken").to_string(), sentence, text!("ending.rule-remedy")))
+    }
+}

@@ -1,0 +1,61 @@
+//! The keys by which checkers and the ledger know the rows of a database's tables.
+//!
+//! A row gets the next free key when it is first read or written. All copies of a run share this list, so a key depends on
+//! what other copies have done. It is therefore only a name: it must not decide anything, nor enter the trace hash.
+
+use crate::operation::KeyId;
+use faultline_rows::database::Database;
+use faultline_rows::key::Key;
+use faultline_rows::value::Row;
+use std::cell::RefCell;
+use std::collections::BTreeMap;
+use std::ops::Range;
+use std::rc::Rc;
+
+/// Most rows that checkers follow in one run.
+pub const ROWS_MAX: u32 = 1 << 19;
+
+pub struct RowIds {
+    pub database: Rc<dyn Database>,
+    first: KeyId,
+    ids: RefCell<BTreeMap<Key, KeyId>>,
+    /// Each row's mark key, and its first written version, which has the values for its name.
+    rows: RefCell<Vec<(Key, Option<Row>)>>,
+}
+
+impl RowIds {
+    pub fn new(database: Rc<dyn Database>, first: KeyId) -> RowIds {
+        RowIds { database, first, ids: RefCell::default(), rows: RefCell::default() }
+    }
+
+    pub fn range(&self) -> Range<KeyId> {
+        self.first..self.first + ROWS_MAX
+    }
+
+    /// Returns the key of the row with this mark, or `None` if all keys are taken.
+    pub fn id(&self, mark: &Key, row: Option<&Row>) -> Option<KeyId> {
+        let (mut ids, mut rows) = (self.ids.borrow_mut(), self.rows.borrow_mut());
+        let id = match ids.get(mark) {
+            Some(id) => *id,
+            None if rows.len() == ROWS_MAX as usize => return None,
+            None => {
+                rows.push((mark.clone(), None));
+                *ids.entry(mark.clone()).or_insert(self.first + rows.len() as KeyId - 1)
+            }
+        };
+        let known = &mut rows[(id - self.first) as usize].1;
+        *known = known.take().or_else(|| row.cloned());
+        Some(id)
+    }
+
+    /// Returns the key of a row's mark.
+    pub fn mark(&self, id: KeyId) -> Option<Key> {
+        Some(self.rows.borrow().get(id.checked_sub(self.first)? as usize)?.0.clone())
+    }
+
+    pub fn name(&self, id: KeyId) -> Option<String> {
+        let rows = self.rows.borrow();
+        let (mark, row) = rows.get(id.checked_sub(self.first)? as usize)?;
+        Some(self.database.row_name(mark, row.as_ref()))
+    }
+}
