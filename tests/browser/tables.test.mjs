@@ -107,7 +107,7 @@ test("a new drawing gets tables by text and by form, and keeps running", long, a
   await press(page, "Start with an example");
   await page.getByRole("textbox", { name: "shards" }).fill("4");
   await press(page, "Add a request");
-  await page.locator("#tables-statements").fill("UPDATE posts SET body = ? WHERE user_id = ?");
+  await page.locator("#tables-statements").fill("BEGIN; UPDATE posts SET body = ? WHERE user_id = ?; COMMIT");
   await shows(page.getByRole("dialog").getByRole("status"), /A service now stands before/);
   await press(page, "Form");
   await page.getByRole("region", { name: "posts", exact: true }).getByRole("button", { name: "Add an index" }).click();
@@ -143,6 +143,22 @@ test("a statement by hand goes to its shards and lists its rows", long, async ()
   await shows(page.locator(".hand-rows"), /id\s+total/);
   assert.equal((await page.locator(".hand-rows").innerText()).split("\n").length, 5);
   await opened.takeScreenshot("tables-by-hand");
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a row that is inserted by hand is read back", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/seat-sold-twice`, screen: screens.phone, colorScheme: "dark" });
+  const { page } = opened;
+  await fromDesignMenu(page, "Check, then insert", /by hand/i);
+  for (const statement of ["INSERT INTO tickets (seat, buyer) VALUES (6, 'Ada')", "SELECT seat, buyer FROM tickets"]) {
+    await page.getByRole("textbox", { name: "Statement of Ada" }).fill(statement);
+    await page.getByRole("button", { name: "Send: Ada" }).click();
+    await shows(page.locator(".hand-client").first(), /waits/);
+    await page.getByRole("button", { name: "Go to the end of this step" }).click();
+  }
+  await shows(page.locator(".hand-rows").first(), /6\s+Ada/);
+  await opened.takeScreenshot("tables-read-back");
   opened.assertNoProblems();
   await opened.close();
 });

@@ -110,7 +110,14 @@ fn plans_follow_what_real_schemas_say() {
         format!("CREATE TABLE t ( -- 1M rows\n id BIGINT PRIMARY KEY, {columns}\n); {more}")
     };
     let (index, cure) = ("/reads/0/index", "/cures/0");
+    let filled = "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1), (2)".to_string();
+    let fails = json!(
+        "On the initial rows it fails: duplicate key: table t already has a row with (id) = (1), which PRIMARY forbids."
+    );
     for (tables, statement, field, expected) in [
+        (filled.clone(), "SELECT * FROM t ORDER BY id LIMIT ?", "/rows_returned", json!(2.0)),
+        (filled, "INSERT INTO t VALUES (1)", "/sentences/0", fails),
+        (table("a VARCHAR(60) UNIQUE", ""), "UPDATE t SET a = ? WHERE id = ?", "/rows_written", json!(1.0)),
         (
             table("at TIMESTAMP", ""),
             "DELETE FROM t WHERE at < '2025-07-01' ORDER BY at LIMIT 100",

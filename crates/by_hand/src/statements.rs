@@ -5,6 +5,7 @@ use faultline_cluster::script::cargo::{Purpose, RowPayload};
 use faultline_cluster::script::{Answer, StatementResult};
 use faultline_measure::written::whole;
 use faultline_rows::value::Value;
+use faultline_scenario::database::store_with_tables;
 use faultline_scenario::design::Design;
 use faultline_scenario::schema::Scenario;
 use faultline_scenario::tables::{declared, stores_of};
@@ -18,6 +19,26 @@ const LISTED_MAX: usize = 12;
 
 /// Returns a query to begin with, or `None` unless every design has tables.
 pub fn first_statement(scenario: &Scenario) -> Option<String> {
+    by_shard_key(scenario).or_else(|| {
+        // The page that offers it need not have loaded the SQL engine.
+        let first_table = |cluster| {
+            let design = Design::of(cluster);
+            let lines =
+                store_with_tables(&design)?.1.tables.lines().filter_map(|line| line.split("--").next());
+            let words =
+                Vec::from_iter(lines.flat_map(|line| line.split(['(', ';']).flat_map(str::split_whitespace)));
+            let is = |word: &str, any: &[&str]| any.iter().any(|own| own.eq_ignore_ascii_case(word));
+            let start = words
+                .windows(2)
+                .position(|own| is(own[0], &["CREATE", "REFERENCE"]) && is(own[1], &["TABLE"]))?;
+            Some(words[start + 2..].iter().find(|word| !is(word, &["IF", "NOT", "EXISTS"]))?.to_string())
+        };
+        let tables: Vec<String> = scenario.clusters.iter().map(first_table).collect::<Option<_>>()?;
+        Some(format!("SELECT * FROM {} LIMIT 5", tables.first()?))
+    })
+}
+
+fn by_shard_key(scenario: &Scenario) -> Option<String> {
     let first_table =
         |cluster| declared(&stores_of(&Design::of(cluster))).ok()?.schema.tables.into_iter().next();
     let tables: Vec<Table> = scenario.clusters.iter().map(first_table).collect::<Option<_>>()?;

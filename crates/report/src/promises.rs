@@ -341,7 +341,7 @@ impl PromiseStatus {
                 counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
             }
             Promise::StoresAgree if let Some(query) = run.database().and_then(|own| own.index_rule()) => {
-                crate::rules::status(run, &query)
+                crate::rules::index_status(run, &query)
             }
             Promise::StoresAgree => match (copies(), run.diverged_rows().unwrap_or(0)) {
                 (CopiesReport { orphaned: orphaned @ 1.., .. }, _) => {

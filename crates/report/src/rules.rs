@@ -34,12 +34,20 @@ fn listed(Found { columns, rows }: &Found) -> String {
 }
 
 pub(crate) fn status(run: &ClusterRun, query: &str) -> PromiseStatus {
-    let state = run.database().map(|database| run.evaluate_rule(&*database.rule(query)?));
+    let rule = run.database().map(|database| database.rule(query));
+    let is_at_end = !matches!(&rule, Some(Ok(rule)) if rule.is_about_single_rows());
+    let state = rule.map(|rule| run.evaluate_rule(&*rule?));
+    let scale = run.database().map(|database| database.scale()).filter(|scale| *scale > 1);
+    let scaled = scale.map(|scale| text!("rule.scaled", scale = whole(scale))).unwrap_or_default();
     let reason = match state {
-        Some(Ok(RuleState::Kept)) => return measured(0.0, false, text!("rule.kept").to_string()),
+        Some(Ok(RuleState::Kept)) => return measured(0.0, false, text!("rule.kept", is_at_end) + &scaled),
         Some(Ok(RuleState::Broken(found))) => {
             let count = found.rows.len();
-            return measured(count as f64, true, text!("rule.broken", count, rows = listed(&found)));
+            return measured(
+                count as f64,
+                true,
+                text!("rule.broken", count, rows = listed(&found)) + &scaled,
+            );
         }
         Some(Ok(RuleState::Unsettled)) => text!("rule.unsettled").to_string(),
         Some(Ok(RuleState::TooLong)) => text!("promise.unjudged.too-long").to_string(),
@@ -47,6 +55,14 @@ pub(crate) fn status(run: &ClusterRun, query: &str) -> PromiseStatus {
         None => text!("rule.no-tables").to_string(),
     };
     undecided(Unjudged::because(reason))
+}
+
+/// Returns whether the global indexes agree with their tables, by the rule for that.
+pub(crate) fn index_status(run: &ClusterRun, query: &str) -> PromiseStatus {
+    match run.rows_found_by(query) {
+        Some(count) => measured(count as f64, count > 0, text!("rule.index", count)),
+        None => status(run, query),
+    }
 }
 
 fn result_of(answer: &Answer) -> String {

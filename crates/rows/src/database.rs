@@ -87,6 +87,8 @@ pub struct Trial {
     pub rows_examined: f64,
     pub rows_returned: f64,
     pub rows_written: f64,
+    /// The error of a statement, if every draw of the arguments has one.
+    pub error: Option<String>,
     /// The calls of one example.
     pub calls: Vec<TrialCall>,
 }

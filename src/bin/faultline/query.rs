@@ -10,7 +10,7 @@ use faultline_query::trial::{Shards, mean_costs};
 use faultline_query::{Declared, ErrorKind, QueryError, Skipped, TEXT_BYTES_MAX, plan_request, read_tables};
 use faultline_rows::database::{Database, Source, SourceError};
 use faultline_rows::splitter::Syntax;
-use faultline_scenario::database::open_source;
+use faultline_scenario::database::{has_words, open_source};
 use faultline_tables::data::{Data, Scale};
 use faultline_tables::schema::{Store, Table};
 use serde::Deserialize;
@@ -93,9 +93,13 @@ impl Answer {
         if store == StoreKind::Ring || read_tables(tables, Store::HashShards).is_ok_and(has_copies) {
             return Answer::on_sizes((name, tables), statement, store, shards);
         }
-        // Earlier versions read SQL that no server would, and their files have to open.
-        Answer::on_rows((name, tables), statement, shards)
-            .or_else(|error| Answer::on_sizes((name, tables), statement, store, shards).map_err(|_| error))
+        match Answer::on_rows((name, tables), statement, shards) {
+            // Earlier versions read SQL that no server would, and their files have to open. They had no rows.
+            Err(error) if !has_words(tables, &["INSERT", "INTO"]) => {
+                Answer::on_sizes((name, tables), statement, store, shards).map_err(|_| error)
+            }
+            answer => answer,
+        }
     }
 
     /// Runs a statement on generated rows. The tables are MySQL's, unless PostgreSQL reads more of them.

@@ -239,6 +239,7 @@ pub fn sentences_of(database: &dyn Database, trial: &Trial, has_shards: bool) ->
         sentences.extend(converted.as_ref().map(|column| text!("query.converted", column)));
     }
     sentences.extend(trial.is_sorted.then(|| text!("query.sorted").to_string()));
+    sentences.extend(trial.error.as_ref().map(|problem| text!("query.fails", problem)));
     sentences.dedup();
     sentences
 }

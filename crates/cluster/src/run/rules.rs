@@ -103,6 +103,10 @@ impl ClusterRun {
         let is_busy = self.open_operations() > 0
             || (0..design.parts.len()).any(|part| view.part(part).has_open_requests());
         let shards = view.part(store_with_tables(design).filter(|_| !is_busy)?.0).settled_tables()?;
+        // The marks tell only how a shard differs from the initial rows, which a lost disk takes with it.
+        if shards.iter().any(|(_, store)| store.schema().is_none()) {
+            return None;
+        }
         let of_shard =
             |(range, store): &(_, &faultline_rows::store::Store)| {
                 let marks = store
@@ -147,6 +151,8 @@ impl ClusterRun {
                     let mut found = rule.find(&[], true)?;
                     let commits = Requests::of(history).commits(rule, |_, _| true);
                     found.rows.extend(rule.find(&versions(&commits), false)?.rows);
+                    let mut seen = BTreeSet::new();
+                    found.rows.retain(|row| seen.insert(format!("{row:?}")));
                     if found.rows.is_empty() && !history.is_complete() {
                         return Ok(RuleState::TooLong);
                     }

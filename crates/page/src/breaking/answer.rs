@@ -128,7 +128,13 @@ fn bands(broken: &Break, titles: &Titles) -> Html {
 
 fn story(broken: &Break, titles: &Titles) -> Html {
     let line = |(ms, line): &(f64, String)| html! { <li><time>{ Unit::Ms.written(*ms) }</time><span>{ marked(&titles.put_into(line)) }</span></li> };
+    // The statements are what explains a broken rule.
+    let is_of_rule = broken
+        .scenario
+        .checks
+        .promised()
+        .any(|own| matches!(own, faultline_scenario::promise::Promise::NoRows { .. }));
     html! {
-        <details class="how"><summary>{ text!("break.story") }</summary><ol>{ for broken.story.iter().map(line) }</ol></details>
+        <details class="how" open={is_of_rule}><summary>{ text!("break.story") }</summary><ol>{ for broken.story.iter().map(line) }</ol></details>
     }
 }

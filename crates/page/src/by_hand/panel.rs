@@ -39,7 +39,9 @@ impl ByHand {
                 if designs.len() > 1 { <p class="quiet">{ text!("hand.answers-of", designs = designs.join(" · ")) }</p> }
                 { self.keys_to_choose(script) }
                 { for clients.map(|client| self.client(open, script, client, figure)) }
-                if open.first_statement.is_some() && figure.is_none() { <p class="hint">{ text!("hand.statement-about") }</p> }
+                if open.first_statement.is_some() && figure.is_none() {
+                    <p class="hint">{ if open.keeps_rows { text!("hand.statement-on-rows") } else { text!("hand.statement-about") } }</p>
+                }
                 { self.messages(open) }
                 { self.faults(open, figure) }
             </div>

@@ -223,12 +223,12 @@ impl<'t> Uses<'t> {
         own.min_by_key(|own| own.role)
     }
 
-    /// Returns whether an inserted parameter is the one that makes a unique key new.
+    /// Returns whether a written parameter is the one that makes a unique key new.
     fn makes_key_new(&self, own: &Use) -> bool {
         let is_open = |column: &usize| {
             let is_drawn = |other: &Use| {
                 (other.row, other.column) == (own.row, *column)
-                    && self.decisive(other.parameter).is_some_and(|best| best.role == Role::Inserted)
+                    && self.decisive(other.parameter).is_some_and(|best| best.role == own.role)
             };
             self.all.iter().any(is_drawn)
                 && self
@@ -296,7 +296,7 @@ impl<'t> Uses<'t> {
                     offset,
                 }
             }
-            Role::Inserted if self.makes_key_new(own) => {
+            Role::Inserted | Role::Assigned if self.makes_key_new(own) => {
                 let sampler = domain.more.clone()?;
                 let highest = rows
                     .iter()
@@ -306,7 +306,8 @@ impl<'t> Uses<'t> {
                     highest.saturating_sub(sampler.start).saturating_add(1).max(0) as u64
                 });
                 // The rows of a request get keys that are far apart, so that those of other requests fit between them.
-                let apart = (usize::MAX - own.row.1) as u64 * 10_000_000;
+                let apart =
+                    if own.role == Role::Inserted { (usize::MAX - own.row.1) as u64 * 10_000_000 } else { 0 };
                 // Two new keys of one row differ, or they would always share a shard.
                 let shift = if own.table.primary_key()[0] == own.column { 0 } else { own.column as u64 + 1 };
                 Draw::New { first: above.max(rows.len() as u64) + apart + shift, sampler }

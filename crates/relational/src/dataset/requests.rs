@@ -22,6 +22,8 @@ use sqlparser::tokenizer::{Token, TokenWithSpan};
 use std::rc::Rc;
 
 const STEPS_MAX: usize = 48;
+/// The value of a parameter after `LIMIT` or `OFFSET`.
+const PAGE_ROWS: u32 = 20;
 const PARAMETERS_MAX: usize = 1_000;
 
 /// The text before each parameter of a statement, and that after the last.
@@ -229,6 +231,13 @@ impl Preparer<'_> {
                     .map(|word| word.token.to_string()),
                 _ => None,
             };
+            let is_count = match &renamed[..] {
+                [.., word, _, comma] if comma.token == Token::Comma => is_word(word, "LIMIT"),
+                [.., word] => is_word(word, "LIMIT") || is_word(word, "OFFSET"),
+                [] => false,
+            };
+            let count = Token::Number(PAGE_ROWS.to_string(), false);
+            let (token, name) = if is_count && name.is_some() { (&count, None) } else { (token, name) };
             renamed.push(TokenWithSpan {
                 span: *span,
                 token: match name.map(|name| self.parameter(&name)).transpose()? {

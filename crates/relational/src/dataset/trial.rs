@@ -63,7 +63,7 @@ pub(super) fn run(
     ranges: &[RangeInclusive<u32>],
 ) -> Result<Trial, SqlError> {
     let (mut trial, mut draws, mut visited) = (plan(dataset, request)?, 0, 0);
-    let growths = growths(dataset, request)?;
+    let (growths, mut errors) = (growths(dataset, request)?, Vec::new());
     while let Some(invocation) =
         dataset.invoke(request, mix(draws), draws, false).filter(|_| draws < DRAWS && visited < VISITS_MAX)
     {
@@ -76,10 +76,19 @@ pub(super) fn run(
             match step {
                 Step::Require { wants_row } if *wants_row != has_row => break,
                 Step::Run { statement, keeps } => {
-                    let Ok(output) =
-                        statement.program(arguments.as_slice().into()).coordinate(&session, &mut shards)
-                    else {
-                        break;
+                    let output = match statement
+                        .program(arguments.as_slice().into())
+                        .coordinate(&session, &mut shards)
+                    {
+                        Ok(output) => output,
+                        Err(stop) => {
+                            errors.extend(if let Stop::Error(error) = stop {
+                                Some(error.message)
+                            } else {
+                                None
+                            });
+                            break;
+                        }
                     };
                     for (column, parameter) in keeps {
                         arguments[*parameter] =
@@ -110,5 +119,6 @@ pub(super) fn run(
     ] {
         *figure /= draws.max(1) as f64;
     }
-    Ok(trial)
+    let always_fails = errors.len() as u64 == draws;
+    Ok(Trial { error: errors.into_iter().next().filter(|_| always_fails), ..trial })
 }

@@ -126,7 +126,7 @@ impl Executor<'_> {
             table.name,
             names.join(", "),
             listed(&values),
-            index.name
+            if table.is_index { "this unique global index" } else { &index.name }
         )
     }
 

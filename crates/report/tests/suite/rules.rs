@@ -98,6 +98,8 @@ fn a_total_is_judged_only_on_a_consistent_state() {
     };
     // Requests are half done when the run ends, and finish in its copy.
     assert_eq!(verdict(json!([])).0, "kept");
+    let lost_disk = json!({"nodes": {"nodes": ["db-mysql-2-1"]}, "disk_lost": true});
+    assert_eq!(verdict(json!([{"at_ms": 0, "for_ms": 100, "do": {"crash": lost_disk}}])).0, "undecided");
     let (broken, story) = verdict(json!([fault(500, 300, "kill", "db-mysql-2-1")]));
     assert!(broken == "broken" && story.contains("ends with an error"), "{broken}: {story}");
     assert_eq!(
