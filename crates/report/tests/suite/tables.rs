@@ -487,7 +487,7 @@ fn deleting_a_deleted_row_is_neither_a_failure_nor_a_conflict() {
     let file = file(database(VIDEOS), &[("it", "DELETE FROM videos WHERE id = ?")], json!([]));
     let session = run(scenario(&file));
     let text = faultline_report::brief::explained(&session, &RunReport::of(&session, None, None), false);
-    assert!(text.contains("changed or deleted the row"), "{text}");
+    assert!(text.contains("rejected on purpose"), "{text}");
     assert!(!text.contains("the others") && !text.contains("too late"), "{text}");
 }
 
