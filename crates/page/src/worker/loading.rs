@@ -52,7 +52,8 @@ pub fn has_tables(request: &ToWorker, bytes: &[u8]) -> bool {
         }
         ToWorker::Speak { .. } => false,
         _ => {
-            let text = String::from_utf8_lossy(bytes);
+            // A job can have its scenario as a string within JSON.
+            let text = String::from_utf8_lossy(bytes).replace('\\', "");
             text.split("\"tables\"")
                 .skip(1)
                 .any(|rest| !rest.trim_start_matches([':', ' ']).starts_with("\"\""))

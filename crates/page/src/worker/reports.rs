@@ -54,6 +54,8 @@ in_later_part! {
 in_later_part! {
     grading,
     fn load_grading() -> Result<Teach, SplitLoaderError> {
+        // Submissions and lessons can have tables, in any encoding.
+        faultline_scenario::database::link_engine();
         Ok(faultline_learn::grades::job::work)
     }
 }
