@@ -217,8 +217,15 @@ impl OnCall {
             Drawn::Case(case) => {
                 set_title(&case.title);
                 let hash = format!("{:016x}", bytes_hash(&drawn));
-                let kept = storage::read(&self.storage_key())
-                    .filter(|play: &Play| play.case == hash && play.causes.len() == case.hidden.len());
+                // The hash changes with the simulator's version. A diagnosis stays if it still gets its verdict.
+                let kept = storage::read::<Play>(&self.storage_key()).and_then(|play| match &play.verdict {
+                    _ if play.causes.len() != case.hidden.len() => None,
+                    _ if play.case == hash => Some(play),
+                    Some(verdict) if play.judged(&case).as_ref() == Some(verdict) => {
+                        Some(Play { shift: Shift::default(), shown: None, pointed: None, ..play })
+                    }
+                    _ => None,
+                });
                 self.play = kept.unwrap_or_else(|| Play {
                     case: hash,
                     causes: vec![(None, None); case.hidden.len()],
