@@ -151,13 +151,13 @@ test("a row that is inserted by hand is read back", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/seat-sold-twice`, screen: screens.phone, colorScheme: "dark" });
   const { page } = opened;
   await fromDesignMenu(page, "Check, then insert", /by hand/i);
-  for (const statement of ["INSERT INTO tickets (seat, buyer) VALUES (6, 'Ada')", "SELECT seat, buyer FROM tickets"]) {
+  for (const [statement, answer] of [["INSERT INTO tickets (seat, buyer) VALUES (6, 'Ada')", /1 row written/], ["SELECT seat, buyer FROM tickets WHERE buyer = 'Ada'", /6\s+Ada/]]) {
     await page.getByRole("textbox", { name: "Statement of Ada" }).fill(statement);
     await page.getByRole("button", { name: "Send: Ada" }).click();
     await shows(page.locator(".hand-client").first(), /waits/);
     await page.getByRole("button", { name: "Go to the end of this step" }).click();
+    await shows(page.locator(".hand-client").first(), answer);
   }
-  await shows(page.locator(".hand-rows").first(), /6\s+Ada/);
   await opened.takeScreenshot("tables-read-back");
   opened.assertNoProblems();
   await opened.close();
