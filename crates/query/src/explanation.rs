@@ -102,14 +102,7 @@ pub fn explain(data: &Data, statement: &Statement, cost: Cost) -> Explanation {
     sentences.extend(statement.is_sorted.then(|| text!("query.sorted").to_string()));
     let finds_rows = !is_insert && write.is_some_and(|write| !write.is_by_key);
     sentences.extend(finds_rows.then(|| text!("query.writes-each").to_string()));
-    sentences.extend(
-        (!local.is_empty())
-            .then(|| text!("query.writes-local", count = local.len(), names = local.join(separator()))),
-    );
-    sentences.extend(
-        (!global.is_empty())
-            .then(|| text!("query.writes-global", count = global.len(), names = global.join(separator()))),
-    );
+    sentences.extend(index_sentences(local, global));
     sentences
         .extend((!copies.is_empty()).then(|| text!("query.writes-copies", names = copies.join(separator()))));
     for route in statement.routes.iter().filter(|route| route.purpose == Purpose::Copies) {
@@ -117,6 +110,15 @@ pub fn explain(data: &Data, statement: &Statement, cost: Cost) -> Explanation {
         sentences.push(access_sentence(routing_table(data, route), &route.steps[0]));
     }
     explanation
+}
+
+/// Says which local and global indexes a write changes.
+pub fn index_sentences(local: &[String], global: &[String]) -> impl Iterator<Item = String> + use<> {
+    let local = (!local.is_empty())
+        .then(|| text!("query.writes-local", count = local.len(), names = local.join(separator())));
+    let global = (!global.is_empty())
+        .then(|| text!("query.writes-global", count = global.len(), names = global.join(separator())));
+    local.into_iter().chain(global)
 }
 
 fn routing_table<'d>(data: &'d Data, route: &Route) -> &'d Table {

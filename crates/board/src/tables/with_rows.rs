@@ -3,7 +3,7 @@
 use super::model::{Answer, COSTLY_FACTOR, DesignModel, StoreModel, Summary};
 use super::way::{STOPS_MAX, Stop};
 use faultline_query::cures::{Cure, CureKind};
-use faultline_query::explanation::{Explanation, RouteExplanation, TableRead, amount};
+use faultline_query::explanation::{Explanation, RouteExplanation, TableRead, amount, index_sentences};
 use faultline_query::trial::Cost;
 use faultline_query::{ErrorKind, QueryError};
 use faultline_rows::database::{
@@ -261,15 +261,7 @@ pub fn cure_titles(trial: &Trial, has_shards: bool) -> Vec<String> {
 /// Returns the trial of one statement in the form that `faultline query` prints.
 pub fn explanation_of(database: &dyn Database, trial: Trial, has_shards: bool) -> Explanation {
     let mut sentences = sentences_of(database, &trial, has_shards);
-    let Trial { local_indexes_written: local, global_indexes_written: global, .. } = &trial;
-    sentences.extend(
-        (!local.is_empty())
-            .then(|| text!("query.writes-local", count = local.len(), names = local.join(separator()))),
-    );
-    sentences.extend(
-        (!global.is_empty())
-            .then(|| text!("query.writes-global", count = global.len(), names = global.join(separator()))),
-    );
+    sentences.extend(index_sentences(&trial.local_indexes_written, &trial.global_indexes_written));
     let only = TrialRoute {
         tables: trial.routes.iter().flat_map(|own| own.tables.clone()).collect(),
         reach: "one",
