@@ -3,55 +3,36 @@
 use crate::values::Subject;
 use faultline_cluster::script::cargo::{Purpose, RowPayload};
 use faultline_cluster::script::{Answer, StatementResult};
-use faultline_measure::written::whole;
 use faultline_rows::value::Value;
-use faultline_scenario::database::store_with_tables;
 use faultline_scenario::design::Design;
 use faultline_scenario::schema::Scenario;
-use faultline_scenario::tables::{declared, stores_of};
-use faultline_tables::schema::Table;
+use faultline_scenario::tables::{StoreTables, stores_of};
 use faultline_texts::text;
 use faultline_workload::operation::{OperationKind, Outcome};
-use faultline_workload::statements::RESULT_ROWS_MAX;
 
 /// Maximum number of a result's rows that are listed.
 const LISTED_MAX: usize = 12;
 
 /// Returns a query to begin with, or `None` unless every design has tables.
 pub fn first_statement(scenario: &Scenario) -> Option<String> {
-    by_shard_key(scenario).or_else(|| {
-        // The page that offers it need not have loaded the SQL engine.
-        let first_table = |cluster| {
-            let design = Design::of(cluster);
-            let lines =
-                store_with_tables(&design)?.1.tables.lines().filter_map(|line| line.split("--").next());
-            let words =
-                Vec::from_iter(lines.flat_map(|line| line.split(['(', ';']).flat_map(str::split_whitespace)));
-            let is = |word: &str, any: &[&str]| any.iter().any(|own| own.eq_ignore_ascii_case(word));
-            let start = words
-                .windows(2)
-                .position(|own| is(own[0], &["CREATE", "REFERENCE"]) && is(own[1], &["TABLE"]))?;
-            Some(words[start + 2..].iter().find(|word| !is(word, &["IF", "NOT", "EXISTS"]))?.to_string())
-        };
-        let tables: Vec<String> = scenario.clusters.iter().map(first_table).collect::<Option<_>>()?;
-        Some(format!("SELECT * FROM {} LIMIT 5", tables.first()?))
-    })
+    // The page that offers it need not have loaded the SQL engine.
+    let first_table = |cluster| {
+        let store = stores_of(&Design::of(cluster)).into_iter().find(StoreTables::has_tables)?;
+        let lines = store.source.tables.lines().filter_map(|line| line.split("--").next());
+        let words =
+            Vec::from_iter(lines.flat_map(|line| line.split(['(', ';']).flat_map(str::split_whitespace)));
+        let is = |word: &str, any: &[&str]| any.iter().any(|own| own.eq_ignore_ascii_case(word));
+        let start = words
+            .windows(2)
+            .position(|own| is(own[0], &["CREATE", "REFERENCE"]) && is(own[1], &["TABLE"]))?;
+        Some(words[start + 2..].iter().find(|word| !is(word, &["IF", "NOT", "EXISTS"]))?.to_string())
+    };
+    let tables: Vec<String> = scenario.clusters.iter().map(first_table).collect::<Option<_>>()?;
+    Some(format!("SELECT * FROM {} LIMIT 5", tables.first()?))
 }
 
-fn by_shard_key(scenario: &Scenario) -> Option<String> {
-    let first_table =
-        |cluster| declared(&stores_of(&Design::of(cluster))).ok()?.schema.tables.into_iter().next();
-    let tables: Vec<Table> = scenario.clusters.iter().map(first_table).collect::<Option<_>>()?;
-    let table = tables.first()?;
-    let conditions =
-        Vec::from_iter(table.shard_key.iter().map(|column| format!("{} = 1", table.columns[*column].name)));
-    let filter =
-        if conditions.is_empty() { String::new() } else { format!(" WHERE {}", conditions.join(" AND ")) };
-    Some(format!("SELECT * FROM {}{filter} LIMIT 5", table.name))
-}
-
-/// Returns whether a message is a statement on rows, or its result.
-fn is_of_statement(payload: &RowPayload) -> bool {
+/// Returns whether a message is a statement, or its result.
+pub(crate) fn is_of_statement(payload: &RowPayload) -> bool {
     use OperationKind::{Execute, Query};
     matches!(
         payload.purpose,
@@ -70,18 +51,10 @@ impl Subject<'_> {
     pub(crate) fn statement_summary(&self, answer: &Answer) -> Option<String> {
         Some(match self.result_of(answer)? {
             StatementResult::Failed(message) => message,
-            StatementResult::Rows { rows, .. }
-                if self.run.database().is_none() && rows.len() > RESULT_ROWS_MAX =>
-            {
-                text!("hand.statement.many-rows", most = whole(RESULT_ROWS_MAX as u64))
-            }
+            StatementResult::Queued => text!("hand.statement.queued").to_string(),
             StatementResult::Rows { rows, .. } => text!("hand.statement.rows", count = rows.len()),
-            StatementResult::Written { rows: count, copies, has_inserts } => {
-                let rows = if has_inserts {
-                    text!("hand.statement.overwritten", count)
-                } else {
-                    text!("hand.statement.written", count)
-                };
+            StatementResult::Written { rows: count, copies } => {
+                let rows = text!("hand.statement.written", count);
                 if copies == 0 { rows } else { text!("hand.statement.written-with", rows, copies) }
             }
         })
@@ -100,41 +73,15 @@ impl Subject<'_> {
         lines.iter().map(|line| format!("\n{line}")).collect::<String>()
             + if rows.len() > LISTED_MAX { "\n…" } else { "" }
     }
+}
 
-    /// Returns whether a message is a query, or the reply to one.
-    pub(crate) fn is_of_query(&self, payload: &RowPayload) -> bool {
-        is_of_statement(payload)
-            || matches!(
-                payload.purpose,
-                Purpose::Request(OperationKind::Select)
-                    | Purpose::Response(OperationKind::Select, Outcome::Ok)
-            ) && self.run.catalog().is_some_and(|catalog| catalog.row_of(payload.key).is_some())
-    }
-
-    /// Describes a query, or a reply about a table. `None` for any other message.
-    pub(crate) fn query_sent(&self, payload: &RowPayload, from: &str, to: &str) -> Option<String> {
-        if is_of_statement(payload) {
-            return Some(match (payload.purpose, payload.values.first().and_then(|count| count.number)) {
-                (Purpose::Request(_), _) => text!("hand.sent.statement", from, to),
-                (_, Some(count)) => text!("hand.sent.rows", from, to, count),
-                (_, None) => text!("hand.sent.reply", from, to),
-            });
+/// Describes a statement, or the reply to one. `None` for any other message.
+pub(crate) fn statement_sent(payload: &RowPayload, from: &str, to: &str) -> Option<String> {
+    is_of_statement(payload).then(|| {
+        match (payload.purpose, payload.values.first().and_then(|count| count.number)) {
+            (Purpose::Request(_), _) => text!("hand.sent.statement", from, to),
+            (_, Some(count)) => text!("hand.sent.rows", from, to, count),
+            (_, None) => text!("hand.sent.reply", from, to),
         }
-        let catalog = self.run.catalog()?;
-        let (segment, _) = catalog.row_of(payload.key)?;
-        let table = catalog.data.table(segment.table);
-        let (name, count) =
-            (segment.index.map_or(&table.name, |index| &table.indexes[index].name), payload.values.first());
-        Some(match (payload.purpose, count.and_then(|count| count.number)) {
-            (Purpose::Request(OperationKind::Select), _) => text!("hand.sent.query", from, to, table = name),
-            (Purpose::Response(OperationKind::Select, Outcome::Ok), Some(count)) => {
-                text!("hand.sent.rows", from, to, count)
-            }
-            (Purpose::Response(kind, Outcome::Ok), None) if !kind.is_write() && kind.is_of_rows() => {
-                text!("hand.sent.reply", from, to)
-            }
-            (Purpose::ReplicaReply { is_digest: false }, None) => text!("hand.sent.reply", from, to),
-            _ => return None,
-        })
-    }
+    })
 }

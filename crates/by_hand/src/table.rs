@@ -67,7 +67,7 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
     }
     let rows: Vec<String> = report.final_rows.iter().map(|(key, value)| format!("{key} = {value}")).collect();
     // The rows of tables are too many to list.
-    if !rows.is_empty() || run.catalog().is_none() && run.database().is_none() {
+    if !rows.is_empty() || run.database().is_none() {
         let rows = if rows.is_empty() { text!("hand.value.no-rows").to_string() } else { rows.join(", ") };
         let _ = write!(out, "\nin the end: {rows}");
     }
@@ -77,9 +77,6 @@ pub fn text(run: &ClusterRun, has_moments: bool) -> String {
         run.recorder().counts.stale_reads,
         run.lost_writes_and_views()
     );
-    if let Some(catalog) = run.catalog().filter(|_| runner.script().statements().next().is_some()) {
-        let _ = writeln!(out, "{}", text!("hand.statement-note", scale = catalog.data.scale.0));
-    }
     for cycle in TransactionsReport::of(run).into_iter().flat_map(|transactions| transactions.cycles) {
         let _ = writeln!(out, "anomaly: {} ({}): {}", cycle.anomaly, cycle.class, cycle.cycle);
     }

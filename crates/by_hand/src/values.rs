@@ -337,8 +337,10 @@ pub(crate) fn list(entries: impl IntoIterator<Item = String>) -> String {
 pub(crate) fn label(subject: &Subject, payload: &RowPayload) -> &'static str {
     let is_statement = payload.operation.is_some_and(|id| subject.is_statement(id));
     match payload.purpose {
-        Purpose::Request(_) if subject.is_of_query(payload) => text!("hand.label.query"),
-        _ if subject.is_of_query(payload) && !payload.values.is_empty() => text!("hand.label.rows"),
+        Purpose::Request(_) if crate::statements::is_of_statement(payload) => text!("hand.label.query"),
+        _ if crate::statements::is_of_statement(payload) && !payload.values.is_empty() => {
+            text!("hand.label.rows")
+        }
         Purpose::Request(OperationKind::Delete) | Purpose::CacheRemove => text!("hand.label.delete"),
         Purpose::Request(OperationKind::Commit | OperationKind::Decide | OperationKind::CommitPrepared)
         | Purpose::Verdict { commits: true } => {

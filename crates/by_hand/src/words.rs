@@ -68,9 +68,7 @@ impl Subject<'_> {
         let held: Vec<&Holding> =
             holdings.filter(|holding| holding.keeping != StorageState::Absent).collect();
         match held.first() {
-            None if self.run.catalog().is_some() || self.run.database().is_some() => {
-                text!("hand.said.tables").to_string()
-            }
+            None if self.run.database().is_some() => text!("hand.said.tables").to_string(),
             None => text!("hand.said.empty").to_string(),
             Some(first)
                 if held
@@ -176,7 +174,7 @@ impl Subject<'_> {
     pub fn message(&self, message: &UnderWay) -> String {
         let (from, to) = (self.named(message.from), self.named(message.to));
         match message.cargo.values.as_slice() {
-            _ if self.is_of_query(&message.cargo) => {
+            _ if crate::statements::is_of_statement(&message.cargo) => {
                 text!("hand.said.message", label = label(self, &message.cargo), from, to)
             }
             [] => text!("hand.said.message", label = label(self, &message.cargo), from, to),
@@ -293,7 +291,7 @@ impl Subject<'_> {
         let ballot = payload.ballot.and_then(|ballot| self.ballot(ballot)).unwrap_or_default();
         let is_statement = payload.operation.is_some_and(|id| self.is_statement(id));
         match payload.purpose {
-            _ if let Some(sentence) = self.query_sent(payload, from, to) => sentence,
+            _ if let Some(sentence) = crate::statements::statement_sent(payload, from, to) => sentence,
             Purpose::Request(kind) if !kind.is_of_rows() => ending_asked(kind, from, to),
             Purpose::Response(kind, Outcome::Ok) if !kind.is_of_rows() => ending_confirmed(kind, from, to),
             Purpose::Raft(says) => crate::raft::sent(says, from, to),

@@ -23,11 +23,13 @@ pub struct Cell {
     pub datum: Option<Datum>,
     /// The wall-clock time from which the cell counts as deleted: when a tombstone was written, or when a TTL ends.
     pub ends_us: Option<i64>,
+    /// The id of the write, for the checkers. It decides nothing, and is zero if they do not follow the write.
+    pub write: u64,
 }
 
 impl Cell {
     pub fn tombstone(timestamp: i64, now_us: i64) -> Cell {
-        Cell { timestamp, datum: None, ends_us: Some(now_us) }
+        Cell { timestamp, datum: None, ends_us: Some(now_us), write: 0 }
     }
 
     /// Returns the value, unless the cell is a tombstone or has expired.

@@ -1,11 +1,15 @@
 //! A fragment: any part of a ring's data. Writes, stored data and replies to reads all have this form.
 
-use crate::partition::Partition;
+use crate::partition::{ClusteringKey, Partition};
+use crate::row::ColumnId;
 use crate::selection::Selection;
 use crate::statement::{Retention, Schema};
 use crate::summary::Summary;
 use faultline_engine::random::{bytes_hash, mix};
 use faultline_rows::store::SharedMap;
+use std::cell::{OnceCell, RefCell};
+use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
 use std::rc::Rc;
 
 /// Identifies a table. An id is never used again, and `TRUNCATE` gives the table a new one.
@@ -21,6 +25,24 @@ pub struct PartitionKey {
     pub bytes: Rc<[u8]>,
 }
 
+/// A ring keeps its partitions in this many equal ranges of tokens.
+pub const TOKEN_RANGES: usize = 1 << 10;
+
+/// Returns the number of the range that has a token.
+pub fn token_range(token: i64) -> usize {
+    ((token ^ i64::MIN) as u64 >> (64 - TOKEN_RANGES.ilog2())) as usize
+}
+
+/// The rows of one table by the serialized values of one column.
+#[derive(Debug, Default)]
+pub struct ColumnIndex {
+    pub entries: BTreeMap<Rc<[u8]>, Vec<(PartitionKey, ClusteringKey)>>,
+    /// The number of the table's rows.
+    pub rows: u64,
+}
+
+type Indexes = RefCell<BTreeMap<(TableId, ColumnId), Rc<ColumnIndex>>>;
+
 /// The size that a schema counts for on a disk or a wire. Illustrative.
 const SCHEMA_BYTES: u64 = 1_000;
 
@@ -33,6 +55,10 @@ pub struct Fragment {
     schema: Option<Rc<dyn Schema>>,
     /// The wall-clock time of the latest write, from which a hint's age is measured. It is no part of the digest.
     pub written_us: i64,
+    /// In a reply, the rows that the replica would have examined in tables of their declared size.
+    pub rows_examined: u64,
+    /// The indexes that were built since the last write.
+    indexes: OnceCell<Rc<Indexes>>,
 }
 
 /// Compares digests, as replicas do.
@@ -85,6 +111,40 @@ impl Fragment {
         self.partitions.into_iter()
     }
 
+    /// Returns the partitions of a table that have some tokens.
+    pub fn partitions_within<'f>(
+        &'f self,
+        table: TableId,
+        tokens: &RangeInclusive<i64>,
+    ) -> impl Iterator<Item = (&'f PartitionKey, &'f Partition)> + use<'f> {
+        let (first, last) =
+            (PartitionKey { table, token: *tokens.start(), bytes: Rc::default() }, *tokens.end());
+        self.partitions.range(first..).take_while(move |(key, _)| key.table == table && key.token <= last)
+    }
+
+    /// Returns the index of a column that has one cell in each row.
+    pub fn index(&self, table: TableId, column: ColumnId) -> Rc<ColumnIndex> {
+        let build = || {
+            let mut index = ColumnIndex::default();
+            for (key, partition) in self.partitions_within(table, &(i64::MIN..=i64::MAX)) {
+                index.rows += partition.row_count() as u64;
+                for (clustering, row) in partition.rows() {
+                    for datum in row.cells(column).filter_map(|(_, cell)| cell.datum.as_ref()) {
+                        index
+                            .entries
+                            .entry(Rc::clone(&datum.bytes))
+                            .or_default()
+                            .push((key.clone(), Rc::clone(clustering)));
+                    }
+                }
+            }
+            Rc::new(index)
+        };
+        Rc::clone(
+            self.indexes.get_or_init(Rc::default).borrow_mut().entry((table, column)).or_insert_with(build),
+        )
+    }
+
     /// Merges one partition into this fragment.
     pub fn write(&mut self, key: &PartitionKey, partition: &Partition) {
         let merged = self.partition(key).map(|own| {
@@ -100,6 +160,9 @@ impl Fragment {
         let summary_of = |partition: &Partition| partition.summary().under(key_hash, key.bytes.len());
         let (old, new) = (self.partition(key).map(summary_of).unwrap_or_default(), summary_of(&partition));
         self.summary = self.summary.minus(old).plus(new);
+        if new != old {
+            self.indexes.take();
+        }
         if new.bytes == 0 {
             self.partitions.remove_cow(key);
         } else if new != old {
@@ -109,6 +172,7 @@ impl Fragment {
 
     pub fn merge(&mut self, other: &Fragment) {
         self.written_us = self.written_us.max(other.written_us);
+        self.rows_examined = self.rows_examined.max(other.rows_examined);
         if other.schema_version() > self.schema_version() {
             self.schema.clone_from(&other.schema);
         }
@@ -124,22 +188,17 @@ impl Fragment {
         merged != *self
     }
 
-    /// Merges the selected part of this fragment into `reply`.
+    /// Merges the selected part of this fragment into `reply`, without applying the selection's filter.
     pub fn select_into(&self, selection: &Selection, reply: &mut Fragment) {
         match selection {
-            Selection::Partition { key, spans } => {
+            Selection::Partition { key, spans, .. } => {
                 if let Some(partition) = self.partition(key) {
                     reply.write(key, &partition.slice(spans));
                 }
             }
-            Selection::Tokens { table, tokens, spans } => {
-                let first = PartitionKey { table: *table, token: *tokens.start(), bytes: Rc::default() };
-                let rest = self.partitions.range(first..);
-                for (key, partition) in
-                    rest.take_while(|(key, _)| key.table == *table && key.token <= *tokens.end())
-                {
-                    reply.write(key, &partition.slice(spans));
-                }
+            Selection::Tokens { table, tokens, spans, .. } => {
+                self.partitions_within(*table, tokens)
+                    .for_each(|(key, own)| reply.write(key, &own.slice(spans)));
             }
             Selection::Schema => {
                 reply.merge(&Fragment { schema: self.schema.clone(), ..Fragment::default() })

@@ -5,12 +5,13 @@
 //! merge. Merging is commutative, associative and idempotent, so replicas that have received the same writes hold the
 //! same cells. Writes of different columns never conflict.
 //!
-//! A read names its rows by a [`selection`]. Nodes know a [`statement`] only as a trait object, and link no parser.
+//! A read names its rows by a [`selection`]. Checkers follow rows by their [`marks`]. Nodes know a [`statement`] only as a trait object, and link no parser.
 //!
 //! Source: Cassandra 4.1, `Cells.reconcile` and `DeletionTime`.
 
 pub mod cell;
 pub mod fragment;
+pub mod marks;
 pub mod partition;
 pub mod row;
 pub mod selection;

@@ -25,6 +25,8 @@ pub struct Partition {
     statics: Rc<Row>,
     rows: SharedMap<ClusteringKey, Rc<Row>>,
     rows_summary: Summary,
+    /// Whether a row has ever had a cell of a followed write.
+    has_written_row: bool,
 }
 
 impl Partition {
@@ -45,7 +47,32 @@ impl Partition {
         self.rows.into_iter().map(|(key, row)| (key, &**row))
     }
 
-    pub(crate) fn row_count(&self) -> usize {
+    /// Returns the rows in a range of clustering keys, in clustering order.
+    pub fn rows_within<'p>(
+        &'p self,
+        span: &Span,
+    ) -> impl DoubleEndedIterator<Item = (&'p ClusteringKey, &'p Rc<Row>)> + use<'p> {
+        let start = ClusteringKey::from(&span.start[..]);
+        self.rows.range(start.clone()..ClusteringKey::from(&span.end[..]).max(start))
+    }
+
+    /// Returns whether the whole partition or a range of its rows has been deleted.
+    pub fn has_tombstones(&self) -> bool {
+        self.deletion.is_some() || !self.range_deletions.is_empty()
+    }
+
+    /// Returns the tombstones of the whole partition, and of the ranges that include a row.
+    pub(crate) fn tombstones_over(&self, row: &[u8]) -> impl Iterator<Item = &Cell> {
+        let covering = self.range_deletions.iter().filter(move |(span, _)| span.contains(row));
+        covering.map(|(_, tombstone)| tombstone).chain(&self.deletion)
+    }
+
+    /// Returns whether it can have a cell of a followed write.
+    pub(crate) fn is_written(&self) -> bool {
+        self.has_written_row || self.has_tombstones() || self.statics.is_written()
+    }
+
+    pub fn row_count(&self) -> usize {
         self.rows.len()
     }
 
@@ -87,13 +114,9 @@ impl Partition {
         self.deletion.as_ref().map(|tombstone| tombstone.timestamp)
     }
 
-    fn rows_in<'p>(&'p self, span: &'p Span) -> impl Iterator<Item = (&'p ClusteringKey, &'p Rc<Row>)> {
-        self.rows.range(ClusteringKey::from(&span.start[..])..).take_while(|(key, _)| span.contains(key))
-    }
-
     fn change_rows(&mut self, span: &Span, change: impl Fn(&mut Row)) {
         let before = self.clone();
-        for (key, row) in before.rows_in(span) {
+        for (key, row) in before.rows_within(span) {
             let mut row = Row::clone(row);
             change(&mut row);
             self.replace_row(key, row);
@@ -107,6 +130,7 @@ impl Partition {
             return;
         }
         self.rows_summary = self.rows_summary.minus(old).plus(new);
+        self.has_written_row |= row.is_written();
         if row.is_empty() {
             self.rows.remove_cow(key);
         } else {
@@ -130,6 +154,15 @@ impl Partition {
         if spans.contains(&Span::all()) {
             return self.clone();
         }
+        self.with_only(spans, spans.iter().flat_map(|span| self.rows_within(span)))
+    }
+
+    /// Returns some of the partition's rows, with the static row and the tombstones that can shadow rows in `spans`.
+    pub fn with_only<'p>(
+        &self,
+        spans: &[Span],
+        rows: impl Iterator<Item = (&'p ClusteringKey, &'p Rc<Row>)>,
+    ) -> Partition {
         let overlaps = |own: &Span| spans.iter().any(|span| span.intersection(own).is_some());
         let range_deletions = self.range_deletions.iter().filter(|(own, _)| overlaps(own));
         let mut slice = Partition {
@@ -140,7 +173,7 @@ impl Partition {
             rows_summary: Summary::default(),
             ..self.clone()
         };
-        for (key, row) in spans.iter().flat_map(|span| self.rows_in(span)) {
+        for (key, row) in rows {
             if slice.rows.insert_cow(Rc::clone(key), Rc::clone(row)).is_none() {
                 slice.rows_summary = slice.rows_summary.plus(summary_of(key, row));
             }

@@ -53,6 +53,10 @@ impl Row {
         self.cells.is_empty()
     }
 
+    pub(crate) fn is_written(&self) -> bool {
+        self.cells.values().any(|cell| cell.write != 0)
+    }
+
     pub(crate) fn merge(&mut self, other: &Row) {
         for ((column, path), cell) in &other.cells {
             self.put(*column, path, cell.clone());

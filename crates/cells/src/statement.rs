@@ -62,6 +62,8 @@ pub struct Call {
     /// The length of the statement's text.
     pub bytes: u32,
     pub is_write: bool,
+    /// The id in the cells that it writes. Zero if no checker follows the statement.
+    pub write_id: u64,
 }
 
 /// A parsed statement.
@@ -107,6 +109,8 @@ pub struct Effect {
     pub output: Output,
     pub update: Fragment,
     pub increments: Vec<Increment>,
+    /// Whether it writes something that the checkers cannot follow, such as a counter or a range of rows.
+    pub is_unfollowed: bool,
 }
 
 /// An addition to a counter, which one of its replicas turns into a write of that replica's shard.
@@ -138,7 +142,7 @@ impl Increment {
         };
         let datum = Some(Datum { value: Value::Int(sum), bytes: sum.to_be_bytes().into() });
         let mut row = Row::new(self.row.as_ref().map(|(_, values)| Rc::clone(values)).unwrap_or_default());
-        row.put(self.column, &path, Cell { timestamp, datum, ends_us: None });
+        row.put(self.column, &path, Cell { timestamp, datum, ends_us: None, write: 0 });
         let mut partition = Partition::new(Rc::clone(&self.key));
         match &self.row {
             Some((key, _)) => partition.write_row(key, &row),
@@ -164,7 +168,7 @@ pub fn inspect(call: &Call, stored: &[Rc<Fragment>], now_us: i64) -> Result<Outp
     let plan = call.statement.plan(schemas.max_by_key(|schema| schema.version()), now_us)?;
     let mut data = Fragment::default();
     for selection in &plan.reads {
-        stored.iter().for_each(|fragment| fragment.select_into(selection, &mut data));
+        data.merge(&selection.read(stored));
     }
     Ok(plan.evaluator.evaluate(&data, Clock { now_us, timestamp: now_us })?.output)
 }

@@ -19,7 +19,6 @@
 
 pub mod assumptions;
 pub mod calls;
-pub mod copied_rows;
 pub mod dependencies;
 pub mod elle;
 pub mod history;

@@ -16,6 +16,7 @@ use faultline_workload::statement::{Call, Statement};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
+#[expect(clippy::large_enum_variant, reason = "a console has a few connections")]
 enum Connection {
     Sql(faultline_relational::Connection),
     Cql(faultline_cql::Connection),

@@ -10,6 +10,7 @@ use serde_json::{Value as Json, json};
 use std::fmt::Write;
 
 #[derive(Clone, Debug)]
+#[expect(clippy::large_enum_variant, reason = "nearly all are answers")]
 pub enum Printed {
     Answer(Answered),
     /// A sentence about the cluster, such as a failover.

@@ -3,9 +3,9 @@
 use faultline_relational::Dialect;
 use faultline_rows::splitter::Syntax;
 use faultline_scenario::ScenarioError;
-use faultline_scenario::database::{Contents, contents, is_sharded, store_with_tables};
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::schema::{DatabaseEngine, Scenario, SqlSection};
+use faultline_scenario::tables::is_sharded;
 use serde_json::{Value, json};
 
 pub const SHARDS_MAX: u32 = 64;
@@ -71,16 +71,13 @@ pub fn scenario_of(language: Language, shards: u32) -> Result<Scenario, Scenario
 /// Returns the scenario of a console on another scenario's database, with its settings, its tables and their first rows.
 pub fn scenario_on(scenario: &Scenario, cluster: usize) -> Result<Scenario, String> {
     let design = Design::of(&scenario.clusters[cluster]);
-    let store = store_with_tables(&design).or_else(|| design.databases().next());
+    let store = design.databases().min_by_key(|(_, sql)| sql.tables.is_empty());
     let (_, sql) = store.ok_or(format!("{} has no SQL database", design.name))?;
     let mut sql = SqlSection { statements: Default::default(), ..sql.clone() };
     sql.query_proxies = sql.query_proxies.max(is_sharded(&sql).into());
     sql.transactions.idle_timeout_ms = DURATION_MS;
     let own = with_store(json!({"database": sql})).map_err(|error| error.to_string())?;
-    match contents(&own) {
-        Contents::Sizes(why) => Err(format!("the tables of {} keep no rows, because {why}", design.name)),
-        _ => Ok(Scenario { seed: scenario.seed, ..own }),
-    }
+    Ok(Scenario { seed: scenario.seed, ..own })
 }
 
 fn with_store(store: Value) -> Result<Scenario, ScenarioError> {

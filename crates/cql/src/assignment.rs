@@ -37,11 +37,12 @@ pub(crate) struct Stamp {
     pub timestamp: i64,
     pub now_us: i64,
     pub ends_us: Option<i64>,
+    pub write: u64,
 }
 
 impl Stamp {
     pub fn tombstone(self) -> Cell {
-        Cell::tombstone(self.timestamp, self.now_us)
+        Cell { write: self.write, ..Cell::tombstone(self.timestamp, self.now_us) }
     }
 
     pub fn cell(self, value: Value, bytes: &[u8]) -> Cell {
@@ -49,6 +50,7 @@ impl Stamp {
             timestamp: self.timestamp,
             datum: Some(Datum { value, bytes: bytes.into() }),
             ends_us: self.ends_us,
+            write: self.write,
         }
     }
 

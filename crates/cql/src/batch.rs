@@ -6,7 +6,8 @@ use crate::expression::Scope;
 use crate::modification::{Guard, Modification};
 use crate::records::Record;
 use crate::restrictions::KEYS_MAX;
-use crate::syntax::{Batch, BatchKind};
+use crate::syntax::{Batch, BatchKind, Using};
+use crate::tables::Capture;
 use crate::{Result, refuse};
 use faultline_cells::fragment::Fragment;
 use faultline_cells::selection::Selection;
@@ -23,12 +24,23 @@ struct Writes {
     modifications: Vec<Modification>,
     timestamp: Option<i64>,
     is_batch: bool,
+    is_preview: bool,
     scope: Scope,
 }
 
-pub(crate) fn plan(batch: &Batch, text_bytes: usize, catalog: &Catalog, scope: &Scope) -> Result<Plan> {
-    let modifications = batch.writes.iter().map(|write| Modification::new(write, catalog, scope));
-    let modifications = modifications.collect::<Result<Vec<_>>>()?;
+/// Plans one statement, or several of a request as one logged batch. A preview only says what they would change.
+pub(crate) fn plan(
+    batches: &[(&Batch, Scope)],
+    text_bytes: usize,
+    catalog: &Catalog,
+    is_preview: bool,
+) -> Result<Plan> {
+    let writes =
+        batches.iter().flat_map(|(batch, scope)| batch.writes.iter().map(move |write| (write, scope)));
+    let modifications =
+        writes.map(|(write, scope)| Modification::new(write, catalog, scope)).collect::<Result<Vec<_>>>()?;
+    let together = Batch { kind: BatchKind::Logged, using: Using::default(), writes: Vec::new() };
+    let (batch, scope) = (if batches.len() > 1 { &together } else { batches[0].0 }, &batches[0].1);
     check(batch, &modifications)?;
     if modifications.iter().any(|own| own.size() * text_bytes > REPEATED_BYTES_MAX) {
         refuse!("The statement writes more than {REPEATED_BYTES_MAX} bytes. Name fewer rows");
@@ -38,8 +50,8 @@ pub(crate) fn plan(batch: &Batch, text_bytes: usize, catalog: &Catalog, scope: &
         if modifications.iter().flat_map(|own| &own.partitions).any(|(own, _)| *own != key) {
             refuse!("A batch with IF must stay within one partition of one table");
         }
-        let spans = modifications.iter().flat_map(Modification::spans).collect();
-        (Protocol::Paxos, vec![Selection::Partition { key, spans }])
+        let spans = modifications.iter().flat_map(|own| own.seen().to_vec()).collect();
+        (Protocol::Paxos, vec![Selection::Partition { key, spans, filter: None }])
     } else {
         let protocol = if batch.kind == BatchKind::Logged { Protocol::Logged } else { Protocol::Plain };
         (protocol, modifications.iter().flat_map(Modification::reads).collect())
@@ -48,7 +60,7 @@ pub(crate) fn plan(batch: &Batch, text_bytes: usize, catalog: &Catalog, scope: &
     Ok(Plan {
         protocol,
         reads,
-        evaluator: Rc::new(Writes { modifications, timestamp, is_batch, scope: scope.clone() }),
+        evaluator: Rc::new(Writes { modifications, timestamp, is_batch, is_preview, scope: scope.clone() }),
     })
 }
 
@@ -82,7 +94,10 @@ impl Evaluator for Writes {
         let mut effect = Effect::default();
         if self.guarded().next().is_some() {
             if !self.conditions_hold(data, clock.now_us)? {
-                return Ok(Effect { output: self.not_applied(data, clock.now_us), ..effect });
+                return Ok(Effect {
+                    output: Output { is_declined: true, ..self.not_applied(data, clock.now_us) },
+                    ..effect
+                });
             }
             effect.output.columns = Some(["[applied]".to_string()].into());
             effect.output.rows.push([Value::Bool(true)].into());
@@ -91,7 +106,25 @@ impl Evaluator for Writes {
         for modification in &self.modifications {
             modification.write(data, clock, &mut effect)?;
         }
-        Ok(effect)
+        if self.scope.arguments.is_none() {
+            return Ok(effect);
+        }
+        let mut after = None;
+        for modification in self.modifications.iter().filter(|own| own.table.capture != Capture::Nothing) {
+            let after = after.get_or_insert_with(|| {
+                let mut after = data.clone();
+                after.merge(&effect.update);
+                after
+            });
+            effect.output.changed.extend(modification.changes([data, after], clock.now_us));
+        }
+        if self.is_preview {
+            return Ok(Effect { output: effect.output, ..Effect::default() });
+        }
+        // Cassandra counts no rows. A request's figures do.
+        effect.output.affected =
+            Some(self.modifications.iter().map(Modification::size).sum::<usize>() as u64);
+        Ok(Effect { is_unfollowed: self.modifications.iter().any(Modification::is_unfollowed), ..effect })
     }
 }
 

@@ -1,6 +1,7 @@
 //! The schema: keyspaces, tables, indexes and user-defined types.
 
 use crate::syntax::{IndexTarget, Name};
+use crate::tables::Capture;
 use crate::types::Type;
 use crate::{Result, refuse};
 use faultline_cells::fragment::TableId;
@@ -37,6 +38,12 @@ pub(crate) struct Table {
     /// Zero if cells do not expire.
     pub default_ttl_s: i64,
     pub grace_s: Option<i64>,
+    /// What the callers of a scenario need to know of the rows that a write changes.
+    pub capture: Capture,
+    /// Whether a read lists its rows for the observer of copies.
+    pub has_copies: bool,
+    /// How many times more rows the declared table has, and how many times more values each column.
+    pub scale: Option<Rc<(f64, BTreeMap<ColumnId, f64>)>>,
 }
 
 #[derive(Clone, Debug)]
@@ -112,7 +119,11 @@ impl Table {
     pub fn find(&self, name: &str) -> Result<usize> {
         match self.columns.iter().position(|column| column.name == name) {
             Some(position) => Ok(position),
-            None => refuse!("The table {} has no column {name}", self.name),
+            None => {
+                let known =
+                    Vec::from_iter(self.columns.iter().take(20).map(|column| column.name.to_string()));
+                refuse!("The table {} has no column {name}. It has {}", self.name, known.join(", "))
+            }
         }
     }
 
@@ -120,6 +131,13 @@ impl Table {
     pub fn positions(&self, role: Role) -> Range<usize> {
         self.columns.partition_point(|own| own.role < role)
             ..self.columns.partition_point(|own| own.role <= role)
+    }
+
+    /// Returns the positions of the columns in the order in which they were added. Rows for SQL have that order.
+    pub fn declared_order(&self) -> Vec<usize> {
+        let mut positions = Vec::from_iter(0..self.columns.len());
+        positions.sort_by_key(|position| self.columns[*position].id);
+        positions
     }
 
     /// Encodes values of the first clustering columns so that they sort in the clustering order.

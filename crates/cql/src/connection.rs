@@ -52,6 +52,7 @@ impl Connection {
             timestamp_us: self.last_timestamp_us,
             schema: self.schema.clone().map(|schema| schema as _),
             bytes: text.len() as u32,
+            write_id: 0,
         }))
     }
 
@@ -78,7 +79,7 @@ impl statement::Statement for Parsed {
         let (catalog, scope) = (Catalog::of(schema), Scope::new(now_us, self.seed));
         match &self.statement {
             Statement::Select(query) => select::plan(query, &catalog, scope),
-            Statement::Write(writes) => batch::plan(writes, self.bytes, &catalog, &scope),
+            Statement::Write(writes) => batch::plan(&[(writes, scope)], self.bytes, &catalog, false),
             Statement::Define(change) => Ok(definition::plan(change)),
             Statement::Use(keyspace) => {
                 catalog.check_keyspace(keyspace)?;

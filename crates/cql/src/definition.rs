@@ -4,6 +4,7 @@ use crate::catalog::{Catalog, Column, Index, Role, Table};
 use crate::syntax::{
     Alteration, Change, ColumnDefinition, Definition, IndexTarget, Name, TableDefinition, TableOption,
 };
+use crate::tables::Capture;
 use crate::types::Type;
 use crate::{Result, refuse};
 use faultline_cells::fragment::{Fragment, TableId};
@@ -187,7 +188,7 @@ impl Catalog {
     }
 
     fn new_table(&mut self, definition: &TableDefinition) -> Result<Table> {
-        let TableDefinition { name, columns, partition_key, clustering, order, options } = definition;
+        let TableDefinition { name, columns, partition_key, clustering, order, options, .. } = definition;
         self.check_keyspace(&name.keyspace)?;
         let mut table = Table {
             id: self.new_id(),
@@ -199,6 +200,9 @@ impl Catalog {
             is_counter: columns.iter().any(|column| column.kind == Type::Counter),
             default_ttl_s: 0,
             grace_s: None,
+            capture: Capture::Nothing,
+            has_copies: false,
+            scale: None,
         };
         let mut others: Vec<&ColumnDefinition> = columns.iter().collect();
         let keys = partition_key.iter().map(|key| (key, Role::Partition));
@@ -209,6 +213,10 @@ impl Catalog {
             self.add_column(&mut table, others.remove(position), role)?;
         }
         others.into_iter().try_for_each(|column| self.add_column(&mut table, column, Role::Regular))?;
+        for column in &mut table.columns {
+            let place = columns.iter().position(|own| own.name == column.name).unwrap_or(0);
+            column.id = ColumnId(ColumnId::FIRST.0 + place as u32);
+        }
         if order.len() > clustering.len() || order.iter().zip(clustering).any(|((own, _), key)| own != key) {
             refuse!("CLUSTERING ORDER must name the clustering columns, in the order of the PRIMARY KEY");
         }

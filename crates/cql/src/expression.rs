@@ -3,14 +3,16 @@
 //! A term's type never depends on the data. So evaluating a selector on no records checks it.
 
 use crate::catalog::Table;
+use crate::followed::Followed;
 use crate::records::Record;
 use crate::syntax::Term;
 use crate::types::Type;
-use crate::{Result, arithmetic, literal, refuse};
+use crate::{Result, arithmetic, literal, refuse, sql_values};
 use faultline_engine::random::mix;
-use faultline_rows::value::Value;
+use faultline_rows::value::{Row, Value};
 use std::cell::Cell;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 
 /// A statement's time and randomness.
 #[derive(Clone)]
@@ -18,11 +20,16 @@ pub(crate) struct Scope {
     pub now_us: i64,
     seed: u64,
     draws: Cell<u64>,
+    /// The values of a request's parameters, in SQL's types. `None` for a statement that somebody has typed.
+    pub arguments: Option<Row>,
+    /// The id of its write, and the columns by which checkers follow rows.
+    pub write_id: u64,
+    pub followed: Option<Rc<Followed>>,
 }
 
 impl Scope {
     pub fn new(now_us: i64, seed: u64) -> Scope {
-        Scope { now_us, seed, draws: Cell::new(0) }
+        Scope { now_us, seed, draws: Cell::new(0), arguments: None, write_id: 0, followed: None }
     }
 
     /// Returns the number of earlier draws, and a random number.
@@ -69,6 +76,12 @@ impl<'i> Input<'i> {
                 let value = self.records.first().map_or(Value::Null, |record| record.value(position));
                 Ok((value, table.columns[position].kind.clone()))
             }
+            Term::Parameter(place) => {
+                let value =
+                    self.scope.arguments.as_ref().and_then(|all| all.get(*place)).unwrap_or(&Value::Null);
+                let kind = hint.cloned().unwrap_or(Type::BigInt);
+                Ok((sql_values::of_sql(value, &kind), kind))
+            }
             Term::Call(name, arguments) => self.call(name, arguments, hint),
             Term::Cast(inner, kind) => {
                 Ok((arithmetic::cast(self.evaluate(inner, None)?, kind)?, kind.clone()))
@@ -98,6 +111,12 @@ impl<'i> Input<'i> {
                 let kind = hint.cloned().unwrap_or_else(|| literal::natural_type(term));
                 match literal::value(term, &kind) {
                     Some(value) => Ok((value, kind)),
+                    // A request runs on each design of its scenario, and SQL reads a number as a text.
+                    None if let (Term::Number(digits), Type::Text, Some(_)) =
+                        (term, &kind, &self.scope.arguments) =>
+                    {
+                        Ok((Value::text(digits), kind))
+                    }
                     None => refuse!("{} is not a value of the type {kind}", label(term)),
                 }
             }
@@ -210,6 +229,7 @@ pub(crate) fn label(term: &Term) -> String {
     match term {
         Term::Null => "null".into(),
         Term::Star => "*".into(),
+        Term::Parameter(_) => "?".into(),
         Term::Bool(truth) => truth.to_string(),
         Term::Number(text) | Term::Column(text) => text.clone(),
         Term::Text(text) => format!("'{text}'"),

@@ -9,7 +9,8 @@
 //! 4. `select` makes `records` of the live cells, filters and groups them, and evaluates each `expression`.
 //!
 //! A write goes through `modification`, `assignment` and `batch`, and a schema change through `definition`.
-//! Nothing here has a clock or keeps data.
+//!
+//! A scenario's ring begins with [`Tables`], and its requests are [`Template`]s. Nothing here has a clock.
 
 mod arithmetic;
 mod assignment;
@@ -19,18 +20,27 @@ mod condition;
 mod connection;
 mod definition;
 mod expression;
+mod filter;
+mod followed;
 mod functions;
 mod literal;
 mod modification;
+mod outline;
 mod parser;
 mod partitioner;
+mod prepared;
 mod records;
 mod restrictions;
 mod select;
+mod sql_values;
 mod syntax;
+mod tables;
 mod types;
 
 pub use connection::{Connection, Prepared};
+pub use followed::Followed;
+pub use prepared::{Refusal, Template};
+pub use tables::{Applied, Capture, ColumnShape, Shape, Tables};
 
 type Result<T> = std::result::Result<T, faultline_rows::answer::SqlError>;
 

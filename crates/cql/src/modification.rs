@@ -8,13 +8,17 @@ use crate::partitioner::partition_key;
 use crate::records::Record;
 use crate::restrictions::Restrictions;
 use crate::syntax::{Action, Condition, Operator, Relation, Term, Using, Write};
-use crate::{Result, refuse};
+use crate::tables::Capture;
+use crate::{Result, refuse, sql_values};
 use faultline_cells::fragment::{Fragment, PartitionKey};
 use faultline_cells::partition::{ClusteringKey, Partition};
 use faultline_cells::row::{ColumnId, Row};
 use faultline_cells::selection::{Selection, Span};
 use faultline_cells::statement::{Clock, Effect, Increment};
+use faultline_rows::answer::Changed;
+use faultline_rows::key::IndexId;
 use faultline_rows::value::Value;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// A row's clustering key, and the values that it encodes.
@@ -29,6 +33,7 @@ pub(crate) struct Modification {
     pub guard: Option<Guard>,
     assignments: Vec<Assignment>,
     whole: Whole,
+    scope: Scope,
 }
 
 /// What a statement does apart from its assignments.
@@ -75,6 +80,7 @@ impl Modification {
             guard,
             assignments,
             whole: Whole::Nothing,
+            scope: scope.clone(),
         };
         modification.choose_rows(&write.action, &restrictions)?;
         modification.check_options(&restrictions)?;
@@ -146,10 +152,76 @@ impl Modification {
         self.rows.iter().map(|(key, _)| Span::with_prefix(key))
     }
 
-    /// Returns what the statement has to read before it can write its lists.
+    /// Returns the rows that the statement can change.
+    fn reach(&self) -> Rc<[Span]> {
+        match &self.whole {
+            Whole::DeleteRanges(spans) => spans[..].into(),
+            _ if self.rows.is_empty() => [Span::all()].into(),
+            _ => self.spans().collect(),
+        }
+    }
+
+    /// Returns whether the statement has to read its rows to say what it changes.
+    fn reads_changes(&self) -> bool {
+        self.table.capture == Capture::Rows || self.table.capture == Capture::Keys && self.rows.is_empty()
+    }
+
+    /// Returns the rows that the statement has to see under Paxos.
+    pub fn seen(&self) -> Rc<[Span]> {
+        if self.reads_changes() { self.reach() } else { self.spans().collect() }
+    }
+
+    /// Returns what the statement has to read before it can write its lists, or say what it changes.
     pub fn reads(&self) -> impl Iterator<Item = Selection> {
-        let partitions = self.partitions.iter().filter(|_| self.assignments.iter().any(Assignment::reads));
-        partitions.map(|(key, _)| Selection::Partition { key: key.clone(), spans: self.spans().collect() })
+        let reads = self.reads_changes() || self.assignments.iter().any(Assignment::reads);
+        let partitions = self.partitions.iter().filter(move |_| reads);
+        partitions.map(|(key, _)| Selection::Partition { key: key.clone(), spans: self.seen(), filter: None })
+    }
+
+    /// Returns the rows that the statement changes, given the data before it and after it.
+    pub fn changes(&self, versions: [&Fragment; 2], now_us: i64) -> Vec<Changed> {
+        let (table, order, mut changes) = (&*self.table, self.table.declared_order(), Vec::new());
+        let is_assigned =
+            |position: usize| self.assignments.iter().any(|own| own.column.id == table.columns[position].id);
+        let assigned: Rc<[usize]> = (0..order.len()).filter(|place| is_assigned(order[*place])).collect();
+        let changed =
+            |old, new| Changed { table: IndexId(table.id.0), old, new, assigned: Rc::clone(&assigned) };
+        for (key, values) in &self.partitions {
+            if !self.reads_changes() {
+                let partition = Partition::new(Rc::clone(values));
+                let keyed = |(_, clustering): &RowKey| {
+                    let row = Row::new(Rc::clone(clustering));
+                    sql_values::row_of(
+                        Record { table, partition: &partition, row: Some(&row), now_us },
+                        &order,
+                    )
+                };
+                changes.extend(self.rows.iter().map(|row| changed(None, Some(keyed(row)))));
+                continue;
+            }
+            let (partitions, spans) = (versions.map(|data| data.partition(key)), self.reach());
+            let rows = partitions
+                .iter()
+                .flatten()
+                .flat_map(|own| spans.iter().flat_map(|span| own.rows_within(span)));
+            for row in BTreeSet::from_iter(rows.map(|(row, _)| row)) {
+                let [old, new] = partitions.map(|partition| {
+                    let record =
+                        Record { table, partition: partition?, row: Some(partition?.row(row)?), now_us };
+                    record.is_live().then(|| sql_values::row_of(record, &order))
+                });
+                changes.extend((old.is_some() || new.is_some()).then(|| changed(old, new)));
+            }
+        }
+        changes
+    }
+
+    /// Returns whether checkers cannot follow all that the statement writes.
+    pub fn is_unfollowed(&self) -> bool {
+        let Some(followed) = &self.scope.followed else { return false };
+        let is_followed = |column: ColumnId| followed.representative(self.table.id, column).is_some();
+        followed.columns(self.table.id).is_empty()
+            || !self.assignments.iter().all(|own| is_followed(own.column.id))
     }
 
     /// Returns the record of a row if that exists, or else that of the partition's static columns if those do.
@@ -171,6 +243,7 @@ impl Modification {
             timestamp: self.using.timestamp.unwrap_or(clock.timestamp),
             now_us: clock.now_us,
             ends_us: (ttl_s > 0).then(|| clock.now_us + ttl_s * 1_000_000),
+            write: self.scope.write_id,
         };
         for (key, values) in &self.partitions {
             let mut partition = Partition::new(Rc::clone(values));

@@ -96,14 +96,18 @@ impl Restrictions {
         first..=last
     }
 
-    /// Checks that a query needs no filtering that it has not allowed. Returns whether it uses an index.
-    pub fn check_filtering(&self, table: &Table, allows_filtering: bool) -> Result<bool> {
+    /// Returns the tests that neither the partition key nor the order of the rows serves.
+    pub fn filters<'r>(&'r self, table: &'r Table) -> impl Iterator<Item = &'r Test> + Clone {
         let is_keyed = self.partitions.is_some();
-        let is_filter = |test: &&Test| match table.columns[test.columns.start].role {
+        self.tests.iter().filter(move |test| match table.columns[test.columns.start].role {
             Role::Partition => !is_keyed && test.subject != Subject::Token,
             _ => !is_keyed || !self.is_in_order(test, table),
-        };
-        let filters = self.tests.iter().filter(is_filter);
+        })
+    }
+
+    /// Checks that a query needs no filtering that it has not allowed. Returns whether it uses an index.
+    pub fn check_filtering(&self, table: &Table, allows_filtering: bool) -> Result<bool> {
+        let filters = self.filters(table);
         let indexes: Vec<Option<&Index>> = filters.clone().map(|test| index_for(test, table)).collect();
         let is_served =
             matches!(indexes[..], [Some(_)]) || indexes.iter().all(|own| own.is_some_and(|own| own.is_sai));
@@ -196,7 +200,7 @@ fn spans_of_slice(slice: &Test, prefix: &[Value], table: &Table) -> Vec<Span> {
     spans
 }
 
-fn index_for<'t>(test: &Test, table: &'t Table) -> Option<&'t Index> {
+pub(crate) fn index_for<'t>(test: &Test, table: &'t Table) -> Option<&'t Index> {
     let column = &table.columns[test.columns.start];
     let has_ranges = column.kind.is_number()
         || matches!(column.kind, Type::Timestamp | Type::Date | Type::Time | Type::TimeUuid | Type::Inet);

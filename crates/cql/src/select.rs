@@ -1,7 +1,7 @@
 //! Plans and evaluates a `SELECT`.
 //!
-//! Simplified: replicas return every row in the ranges that the primary key selects. The coordinator applies the other
-//! conditions and the limits. So an index decides which queries are allowed, and does not make them cheaper.
+//! Replicas apply its [filter](crate::filter). The coordinator merges their rows, and applies the conditions and the
+//! limits again.
 
 use crate::catalog::{Catalog, Role, Table};
 use crate::expression::{Input, Scope, contains, label};
@@ -11,34 +11,50 @@ use crate::records::Record;
 use crate::restrictions::Restrictions;
 use crate::syntax::{Select, Term};
 use crate::types::Type;
-use crate::{Result, refuse};
+use crate::{Result, refuse, sql_values};
 use faultline_cells::fragment::{Fragment, PartitionKey};
+use faultline_cells::marks::mark_key;
 use faultline_cells::partition::Partition;
-use faultline_cells::selection::{Selection, Span};
+use faultline_cells::row::ColumnId;
+use faultline_cells::selection::{Filter, Selection, Span};
 use faultline_cells::statement::{Clock, Effect, Evaluator, Plan, Protocol};
-use faultline_rows::answer::Output;
+use faultline_rows::answer::{Origin, Output, Reads, RowRead};
+use faultline_rows::store::Mark;
 use faultline_rows::value::Row;
 use std::cell::Cell;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 /// Maximum number of rows times the terms that are evaluated for each.
 const EVALUATIONS_MAX: u64 = 5_000_000;
+/// Most rows of one query whose versions are checked.
+const READS_MAX: usize = 1_000;
 
-struct Query {
-    syntax: Rc<Select>,
-    table: Rc<Table>,
-    scope: Scope,
+pub(crate) struct Query {
+    pub syntax: Rc<Select>,
+    pub table: Rc<Table>,
+    pub scope: Scope,
     selectors: Vec<Term>,
     names: Rc<[String]>,
-    restrictions: Restrictions,
+    pub restrictions: Restrictions,
     /// The partitions in the order of their values, or `None` for a scan in the order of tokens.
     partitions: Option<Vec<PartitionKey>>,
-    is_reversed: bool,
+    pub is_reversed: bool,
     /// The number of primary key columns that the rows of a group share. Zero makes one group of all rows.
-    group_columns: Option<usize>,
+    pub group_columns: Option<usize>,
 }
 
 pub(crate) fn plan(syntax: &Rc<Select>, catalog: &Catalog, scope: Scope) -> Result<Plan> {
+    let query = Rc::new(checked(syntax, catalog, scope, syntax.allows_filtering)?);
+    Ok(Plan { protocol: Protocol::Plain, reads: query.reads(), evaluator: query })
+}
+
+pub(crate) fn checked(
+    syntax: &Rc<Select>,
+    catalog: &Catalog,
+    scope: Scope,
+    allows_filtering: bool,
+) -> Result<Query> {
     let table = Rc::clone(catalog.table(&syntax.table)?);
     let mut selectors = syntax.selectors.clone();
     if selectors.is_empty() {
@@ -62,9 +78,9 @@ pub(crate) fn plan(syntax: &Rc<Select>, catalog: &Catalog, scope: Scope) -> Resu
         restrictions,
     };
     query.check_selectors()?;
-    let uses_index = query.restrictions.check_filtering(&query.table, syntax.allows_filtering)?;
+    let uses_index = query.restrictions.check_filtering(&query.table, allows_filtering)?;
     (query.is_reversed, query.group_columns) = (query.check_order(uses_index)?, query.check_groups()?);
-    Ok(Plan { protocol: Protocol::Plain, reads: query.reads(), evaluator: Rc::new(query) })
+    Ok(query)
 }
 
 impl Query {
@@ -177,16 +193,21 @@ impl Query {
         Ok(Some(end))
     }
 
-    fn reads(&self) -> Vec<Selection> {
+    fn reads(self: &Rc<Self>) -> Vec<Selection> {
+        let filter = Some(Rc::clone(self) as Rc<dyn Filter>);
         let (spans, tokens): (Rc<[Span]>, _) =
             (self.restrictions.spans(&self.table).into(), self.restrictions.tokens());
         match &self.partitions {
             Some(keys) => keys
                 .iter()
-                .map(|key| Selection::Partition { key: key.clone(), spans: Rc::clone(&spans) })
+                .map(|key| Selection::Partition {
+                    key: key.clone(),
+                    spans: Rc::clone(&spans),
+                    filter: filter.clone(),
+                })
                 .collect(),
             None if tokens.is_empty() => Vec::new(),
-            None => vec![Selection::Tokens { table: self.table.id, tokens, spans }],
+            None => vec![Selection::Tokens { table: self.table.id, tokens, spans, filter }],
         }
     }
 
@@ -244,6 +265,69 @@ impl Query {
             .collect()
     }
 
+    /// Lists the rows behind a result for the checkers. A row that the query names by its whole key is listed even if
+    /// it does not exist.
+    fn reads_of(&self, data: &Fragment, groups: &[&[Record]]) -> Option<Box<Reads>> {
+        let (followed, table, restrictions) =
+            (self.scope.followed.as_ref()?, &*self.table, &self.restrictions);
+        let is_read = |position: &usize| {
+            !table.columns[*position].is_key()
+                && (self.selects(*position)
+                    || restrictions.tests.iter().any(|own| own.columns.contains(position)))
+        };
+        let read = (0..table.columns.len())
+            .filter(is_read)
+            .map(|position| followed.representative(table.id, table.columns[position].id));
+        let mut columns = BTreeSet::from_iter(read);
+        columns.extend(columns.is_empty().then(|| followed.columns(table.id).first().copied()));
+        let named = self
+            .partitions
+            .as_ref()
+            .filter(|_| restrictions.prefix_end == table.positions(Role::Clustering).end);
+        let mut reads = Reads { rows: Vec::new(), is_partial: named.is_none() || columns.contains(&None) };
+        let is_static =
+            |id: ColumnId| table.columns.iter().any(|own| own.id == id && own.role == Role::Static);
+        let mut note = |key: &PartitionKey, values: &[faultline_rows::value::Value]| {
+            let (clustering, partition) = (table.clustering_key(values), data.partition(key));
+            let record = partition.map(|partition| Record {
+                table,
+                partition,
+                row: partition.row(&clustering),
+                now_us: self.scope.now_us,
+            });
+            let shown = record.filter(|own| table.has_copies && own.row.is_some() && own.is_live());
+            let mut row = shown.map(|own| sql_values::row_of(own, &table.declared_order()));
+            for column in columns.iter().flatten().copied() {
+                let clustering = if is_static(column) { &[] } else { &clustering[..] };
+                let mark = match partition.and_then(|own| own.mark(clustering, column)) {
+                    Some(mark) if mark.write != 0 => mark,
+                    // To the checkers, no version is older than the one that a run begins with.
+                    mark => Mark { is_delete: mark.is_none_or(|own| own.is_delete), ..Mark::default() },
+                };
+                reads.rows.push(RowRead {
+                    mark,
+                    origin: Origin::Ring,
+                    row: row.take(),
+                    ..RowRead::new(mark_key(key, clustering, column))
+                });
+            }
+        };
+        match named {
+            Some(keys) => {
+                keys.iter().for_each(|key| restrictions.prefixes.iter().for_each(|values| note(key, values)))
+            }
+            None => {
+                for record in groups.iter().flat_map(|group| group.iter()).take(READS_MAX) {
+                    if let Some((key, row)) = partition_key(table, &record.partition.key).ok().zip(record.row)
+                    {
+                        note(&key, &row.clustering);
+                    }
+                }
+            }
+        }
+        Some(Box::new(reads))
+    }
+
     fn check_work(&self, rows: u64) -> Result<()> {
         let terms = Cell::new(self.restrictions.tests.len() as u64);
         let count = |_: &Term| {
@@ -267,12 +351,11 @@ impl Evaluator for Query {
         };
         let records =
             partitions.into_iter().map(|partition| self.records(partition)).collect::<Result<Vec<_>>>()?;
-        let rows = if self.group_columns == Some(0) {
-            vec![self.row(&records.concat())?]
-        } else {
-            self.groups(&records)?.into_iter().map(|group| self.row(group)).collect::<Result<_>>()?
-        };
-        let output = Output { columns: Some(Rc::clone(&self.names)), rows, ..Output::default() };
+        let all = if self.group_columns == Some(0) { records.concat() } else { Vec::new() };
+        let groups = if self.group_columns == Some(0) { vec![&all[..]] } else { self.groups(&records)? };
+        let rows = groups.iter().map(|group| self.row(group)).collect::<Result<_>>()?;
+        let (columns, reads) = (Some(Rc::clone(&self.names)), self.reads_of(data, &groups));
+        let output = Output { columns, rows, reads, ..Output::default() };
         Ok(Effect { output, ..Effect::default() })
     }
 }

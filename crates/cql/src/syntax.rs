@@ -48,6 +48,8 @@ pub(crate) enum Term {
     Map(Vec<(Term, Term)>),
     Tuple(Vec<Term>),
     Column(String),
+    /// A parameter of a request, by its place.
+    Parameter(usize),
     /// The argument of `COUNT(*)`.
     Star,
     Call(String, Vec<Term>),
@@ -199,6 +201,8 @@ pub(crate) struct TableDefinition {
     /// The `CLUSTERING ORDER`: columns, each with whether it descends.
     pub order: Vec<(String, bool)>,
     pub options: Vec<TableOption>,
+    /// The columns that SQL's `KEY` indexes.
+    pub indexed: Vec<String>,
 }
 
 #[derive(Debug)]

@@ -130,21 +130,6 @@ pub enum Report {
         rows_written: u32,
         rows_examined: u64,
     },
-    /// A client has sent the write `source` of the row `source_key`, which the write `by` repeats in the index
-    /// entry or copy `key`. If workers will repeat it, `by` is `source`, and they report it again with their own write.
-    Owes {
-        source: u64,
-        source_key: u32,
-        by: u64,
-        key: u32,
-    },
-    /// A request of the named kind with this index has read an index entry or a copy in this version.
-    ReadCopy {
-        request: u8,
-        key: u32,
-        version: u64,
-        invoked_ns: u64,
-    },
     /// A store adds to an aggregated count that is not a replicated counter. `is_applied` is false if the
     /// addition becomes visible only at commit.
     Added {

@@ -174,21 +174,21 @@ fn applicable_with_sql(run: &ClusterRun, all: impl Iterator<Item = (Fix, usize, 
     changes
 }
 
-/// Returns the indexes, each as `table (columns)`, that the workload's named requests need but the store `part` lacks.
+/// Returns the local indexes that would spare the requests their scans on one store, each as `table (columns)`.
 fn missing_indexes(run: &ClusterRun, part: usize) -> Vec<String> {
-    if let Some(database) = run.database() {
-        let trials = (0..database.source().requests.len())
-            .filter_map(|request| database.trial(request, &[0..=u32::MAX]).ok());
-        let cures = trials
-            .flat_map(|trial| trial.scans)
-            .filter_map(|scan| Some(format!("{} ({})", scan.table, scan.cure?.1.join(", "))));
-        return Vec::from_iter(std::collections::BTreeSet::from_iter(cures));
-    }
-    let Some(catalog) = run.catalog() else { return Vec::new() };
-    let plans = catalog.named_plans().map(|(.., plan)| plan);
-    let all =
-        plans.flat_map(|plan| faultline_query::cures::missing_indexes(&catalog.data.schema, plan, part));
-    Vec::from_iter(std::collections::BTreeSet::from_iter(all))
+    let Some(database) = run.database() else { return Vec::new() };
+    let trials = (0..database.source().requests.len()).filter_map(|request| database.trial(request).ok());
+    let cures = trials.flat_map(|trial| trial.scans).filter_map(|scan| {
+        let table = faultline_query::explanation::table_named(database, &scan.table)
+            .filter(|own| own.part == part)?;
+        let quoted = |name: &String| faultline_query::print::quoted(name, table.syntax);
+        Some(format!(
+            "{} ({})",
+            quoted(&table.name),
+            Vec::from_iter(scan.cure?.1.iter().map(quoted)).join(", ")
+        ))
+    });
+    Vec::from_iter(std::collections::BTreeSet::from_iter(cures))
 }
 
 /// Returns a part's write path: the part, its transitive callers (the nearest first), and the parts that any

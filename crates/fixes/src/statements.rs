@@ -1,10 +1,11 @@
 //! The fixes that change a database's SQL: a constraint, a transaction, and locking reads.
 
 use crate::Fix;
-use faultline_rows::database::Database;
-use faultline_rows::request::Step;
 use faultline_rows::splitter::{Piece, Splitter};
 use faultline_scenario::schema::PartSection;
+use faultline_tables::database::Database;
+use faultline_tables::request::Step;
+use faultline_tables::schema::Store;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -40,7 +41,12 @@ impl SqlChange {
 /// Returns a request's statements as one transaction, or `None` if the fix does not change them.
 fn guarded(fix: Fix, database: &dyn Database, request: usize) -> Option<Vec<String>> {
     let (source, steps) = (database.source(), database.steps(request)?);
-    let (mut splitter, mut texts) = (Splitter::new(source.syntax), Vec::new());
+    let parts = Vec::from_iter(steps.iter().filter_map(Step::statement).map(|own| own.target().part));
+    let store = source
+        .stores
+        .iter()
+        .find(|own| own.store != Store::Ring && parts.iter().all(|part| *part == own.part))?;
+    let (mut splitter, mut texts) = (Splitter::new(store.syntax), Vec::new());
     for text in &source.requests[request].1 {
         let pieces = Vec::from_iter(text.split_inclusive('\n').flat_map(|line| splitter.push(line)));
         texts.extend(
@@ -50,7 +56,8 @@ fn guarded(fix: Fix, database: &dyn Database, request: usize) -> Option<Vec<Stri
                 .map(|(Piece::Statement(own) | Piece::Command(own))| own.trim().to_string()),
         );
     }
-    let is_write = |step: &Step| matches!(step, Step::Run { statement, .. } if statement.needs_primary());
+    let is_write =
+        |step: &Step| matches!(step, Step::Run { statement, .. } if statement.target().needs_primary);
     let last_write =
         steps.iter().rposition(is_write).filter(|last| *last > 0 && texts.len() == steps.len())?;
     let count = |is: fn(&Step) -> bool| steps.iter().filter(|step| is(step)).count();

@@ -34,6 +34,8 @@ use faultline_engine::{Context, NodeId, SimDuration, SimTime, Stream};
 use faultline_workload::holding::{Custody, Held, Holder, Inspection, Medium, StorageState, Visit};
 use faultline_workload::operation::{Cell, KeyId, OperationId, Request, Response, Selected};
 use faultline_workload::route::Topology;
+use faultline_workload::statement::Answered;
+use faultline_workload::steps::Steps;
 use std::rc::Rc;
 
 /// One node of a cache.
@@ -147,6 +149,15 @@ impl CacheNode {
         } else if let Some(through) = &mut self.through {
             through.on_request(from, request, &mut self.rows, ctx);
         }
+    }
+
+    /// Runs a request of statements, if this is a read-through cache. It keeps none of their rows.
+    pub fn on_statements<P: FrontHost>(&mut self, from: NodeId, steps: Steps, ctx: &mut Context<P>) {
+        self.with_store_client(|client| client.on_request(from, (steps.0[0], Some(steps)), ctx));
+    }
+
+    pub fn on_answered<P: FrontHost>(&mut self, from: NodeId, answered: Answered, ctx: &mut Context<P>) {
+        self.with_store_client(|client| client.on_answered(from, answered, ctx));
     }
 
     /// Handles the store's response, and caches the resulting row if it is current.

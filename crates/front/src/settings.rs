@@ -216,6 +216,8 @@ pub struct Callee {
     /// primaries.
     pub is_asked_at_start: bool,
     pub semantics: Semantics,
+    /// Whether it takes a whole request of statements, as a service does, and not the statements one by one.
+    pub runs_requests: bool,
     /// The kinds of data whose reads are sent to this callee as events, if it is a notified callee.
     pub notified_of_reads: Carried,
     /// The subset of requests or events that this callee receives for approval, as notifications, or from

@@ -126,11 +126,6 @@ impl Deliveries {
         self.open.get(&id).map_or(0, |open| open.reach)
     }
 
-    /// Returns the derived stores to which a write is still on its way.
-    pub fn due_at(&self, id: u64) -> Copies {
-        self.open.get(&id).map_or(0, |open| open.due)
-    }
-
     /// Records that the components in `places` hold a write, and can deliver it to the derived stores in
     /// `reach`.
     pub fn hold(&mut self, (key, id): (KeyId, u64), places: HolderSet, reach: Copies, now: SimTime) {

@@ -158,6 +158,9 @@ pub struct NodeLocation {
 pub struct Plan {
     /// Number of rows that are checked for lost writes. Rows of aggregated counts have higher keys.
     pub keys: usize,
+    /// The keys of a design's tables, and those between them and the keys of the tables' rows, which hold sums and cells.
+    pub table_keys: std::ops::Range<u32>,
+    pub unfollowed: std::ops::Range<u32>,
     pub data: Kinds,
     /// The source of truth of each kind of data.
     pub homes: Vec<Home>,
@@ -177,6 +180,15 @@ pub struct Plan {
 }
 
 impl Plan {
+    #[inline]
+    pub(crate) fn follows(&self, key: u32) -> bool {
+        (key as usize) < self.keys && !self.unfollowed.contains(&key)
+    }
+
+    pub(crate) fn is_of_table(&self, key: u32) -> bool {
+        !self.table_keys.is_empty() && key >= self.table_keys.start
+    }
+
     /// Returns whether any write has a store or a copy to reach. False if all writes are events that workers
     /// aggregate.
     pub fn has_destinations(&self) -> bool {

@@ -1,9 +1,8 @@
 //! The figures of each named request, and the reads of outdated index entries and copies.
 
 use crate::latency::Latencies;
-use faultline_check::copied_rows::CopiedRows;
+use faultline_engine::SimDuration;
 use faultline_engine::custody::Report;
-use faultline_engine::{SimDuration, SimTime};
 
 /// The finished requests of one name.
 #[derive(Clone)]
@@ -38,47 +37,35 @@ impl Default for RequestTally {
 pub struct NamedRequests {
     /// The tallies, in the order of the requests' names. Those of the last names are missing until one has finished.
     pub tallies: Vec<RequestTally>,
-    pub copies: CopiedRows,
 }
 
 impl NamedRequests {
-    fn tally(&mut self, request: u8) -> &mut RequestTally {
+    pub fn tally(&mut self, request: u8) -> &mut RequestTally {
         let index = usize::from(request);
         self.tallies.resize_with(self.tallies.len().max(index + 1), RequestTally::default);
         &mut self.tallies[index]
     }
 
-    pub fn observe(&mut self, report: &Report, now: SimTime) {
-        match *report {
-            Report::Finished {
-                request,
-                is_ok,
-                is_failure,
-                latency_ns,
-                shard_queries,
-                rows_written,
-                rows_examined,
-            } => {
-                let tally = self.tally(request);
-                tally.requests += 1;
-                tally.failures += u64::from(is_failure);
-                if is_ok {
-                    tally.latencies.record(SimDuration(latency_ns));
-                    tally.shard_queries += u64::from(shard_queries);
-                    tally.rows_written += u64::from(rows_written);
-                    tally.rows_examined = tally.rows_examined.saturating_add(rows_examined);
-                }
+    pub fn observe(&mut self, report: &Report) {
+        if let Report::Finished {
+            request,
+            is_ok,
+            is_failure,
+            latency_ns,
+            shard_queries,
+            rows_written,
+            rows_examined,
+        } = *report
+        {
+            let tally = self.tally(request);
+            tally.requests += 1;
+            tally.failures += u64::from(is_failure);
+            if is_ok {
+                tally.latencies.record(SimDuration(latency_ns));
+                tally.shard_queries += u64::from(shard_queries);
+                tally.rows_written += u64::from(rows_written);
+                tally.rows_examined = tally.rows_examined.saturating_add(rows_examined);
             }
-            Report::Owes { source, source_key, by, key } => {
-                self.copies.owes((source, source_key), (by, key), now)
-            }
-            Report::Stored { write, version, .. } => self.copies.stored((write.id, write.key), version, now),
-            Report::ReadCopy { request, key, version, invoked_ns } => {
-                if let Some(age) = self.copies.outdated_for(key, version, SimTime(invoked_ns)) {
-                    self.tally(request).outdated_for.record(age);
-                }
-            }
-            _ => {}
         }
     }
 }

@@ -133,12 +133,13 @@ impl<'w> Part<'w> {
         serving.map(of_shard).collect()
     }
 
-    /// Returns whether a running service or query proxy of the part is in the middle of a request.
+    /// Returns whether a running service, query proxy or ring node of the part is in the middle of a request.
     pub fn has_open_requests(&self) -> bool {
         let running = self.nodes.clone().into_iter().filter(|node| !self.world.body(*node).is_down());
         running.into_iter().any(|node| match self.world.process(node) {
             Role::Service(service) => service.in_flight() > 0,
             Role::QueryProxy(proxy) => proxy.has_open_transactions(),
+            Role::Ring(node) => node.has_open_statements(),
             _ => false,
         })
     }

@@ -567,12 +567,8 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         Message::Ring(RingMessage::Propose { .. } | RingMessage::StoreBatch { .. }) => {
             settings.write_service.sample(stream) + encryption.per_io
         }
-        Message::Ring(
-            RingMessage::Write { key, .. } | RingMessage::Repair { key, .. } | RingMessage::Hint { key, .. },
-        ) => {
-            // A secondary index is a hidden table, so each one takes a write of its own.
-            let indexes = settings.keys.catalog().map_or(0, |catalog| catalog.local_indexes(*key));
-            SimDuration(settings.write_service.sample(stream).0 * (1 + indexes)) + encryption.per_io
+        Message::Ring(RingMessage::Write { .. } | RingMessage::Repair { .. } | RingMessage::Hint { .. }) => {
+            settings.write_service.sample(stream) + encryption.per_io
         }
         Message::Ring(
             RingMessage::Sync { rows, .. }
@@ -584,8 +580,7 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         }
         Message::Ring(RingMessage::Read { .. }) => settings.read_service.sample(stream),
         Message::Ring(RingMessage::ReadSlice { slice, .. }) => {
-            let rows =
-                settings.row_service.sample(stream).0.saturating_mul(slice.rows_examined(&settings.keys));
+            let rows = settings.row_service.sample(stream).0.saturating_mul(slice.rows.into());
             let rows = SimDuration(rows.min(u64::MAX >> 12));
             settings.read_service.sample(stream) + rows
         }

@@ -6,13 +6,13 @@ use maud::{Markup, html};
 
 /// Renders nothing for a design without tables. A lesson omits the plans, which can answer its predictions.
 pub fn render(model: &DesignModel, shows_plans: bool) -> Markup {
-    let stores = Vec::from_iter(model.stores.iter().filter(|store| !store.text.is_empty()));
+    let stores = Vec::from_iter(model.stores.iter().filter(|store| !store.source.tables.is_empty()));
     html! {
         @if !stores.is_empty() {
             div.live-tables {
                 div {
                     @for store in stores {
-                        details open { summary { (text!("tables.of", part = store.title)) } pre lang="en" tabindex="0" { (store.text.trim()) } }
+                        details open { summary { (text!("tables.of", part = store.title)) } pre lang="en" tabindex="0" { (store.source.tables.trim()) } }
                     }
                 }
                 dl {

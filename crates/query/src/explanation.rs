@@ -1,14 +1,11 @@
-//! What a plan does and why, as data and in sentences.
+//! What a request does and why, as data and in sentences.
 
 use crate::cures::ROUTING_VALUES_MIN;
-use crate::trial::Cost;
 use faultline_quantity::Unit;
-use faultline_tables::data::Data;
-use faultline_tables::plan::{
-    Access, Change, Condition, Purpose, Reach, Route, Statement, Step, Test, Value,
-};
+use faultline_tables::database::{Database, Skipped};
 use faultline_tables::schema::{Store, Table};
-use faultline_texts_core::{separator, text};
+use faultline_tables::trial::{Reach, TableScan, Trial, TrialRoute};
+use faultline_texts::{separator, text};
 use serde::Serialize;
 
 /// The plan of one statement, as `faultline query --json` prints it.
@@ -44,118 +41,135 @@ pub struct TableRead {
     pub index: Option<String>,
 }
 
-pub fn explain(data: &Data, statement: &Statement, cost: Cost) -> Explanation {
-    let table = data.table(statement.sources[0]);
-    let index_names =
-        |indexes: &[usize]| Vec::from_iter(indexes.iter().map(|index| table.indexes[*index].name.clone()));
-    let write = statement.write.as_ref();
-    let is_insert = write.is_some_and(|write| matches!(write.change, Change::Insert(_)));
-    let searched = statement
-        .routes
-        .iter()
-        .filter(|route| route.purpose == Purpose::Copies)
-        .map(|route| route.steps[0].table);
-    let copies = write.iter().flat_map(|write| &write.copied_tables).copied().chain(searched);
-    let mut explanation = Explanation {
-        routes: Vec::new(),
-        reads: Vec::new(),
-        sorted: statement.is_sorted,
-        local_indexes_written: write.map_or_else(Vec::new, |write| index_names(&write.local_indexes)),
-        global_indexes_written: write.map_or_else(Vec::new, |write| index_names(&write.global_indexes)),
-        copies_written: copies.map(|table| data.table(table).name.clone()).collect(),
-        cost,
-        sentences: Vec::new(),
-    };
-    for (place, route) in
-        statement.routes.iter().enumerate().filter(|(_, route)| route.purpose == Purpose::Rows)
-    {
-        let lookup = place.checked_sub(1).and_then(|before| match statement.routes[before].purpose {
-            Purpose::IndexLookup(index) => Some(routing_table(data, route).indexes[index].name.clone()),
-            _ => None,
-        });
-        let tables = Vec::from_iter(route.steps.iter().map(|step| data.table(step.table).name.clone()));
-        let per_row = !explanation.routes.is_empty();
-        let sentences = &mut explanation.sentences;
-        sentences.extend(per_row.then(|| text!("query.per-row", tables = tables.join(separator()))));
-        sentences.push(reach_sentence(data, statement, route, lookup.as_deref()));
-        sentences.extend(few_keys(routing_table(data, route)));
-        sentences
-            .extend((tables.len() > 1).then(|| text!("query.co-located", tables = tables.join(separator()))));
-        for step in route.steps.iter().filter(|_| !is_insert) {
-            let table = data.table(step.table);
-            sentences.push(access_sentence(table, step));
-            sentences.extend(step.seek.iter().chain(&step.filters).find_map(|own| absent_value(data, own)));
-            explanation.reads.push(TableRead {
-                table: table.name.clone(),
-                index: index_name(table, step).map(String::from),
-            });
-        }
-        explanation.routes.push(RouteExplanation { tables, reach: reach_name(route.reach), lookup, per_row });
+/// What one request does. Rows are counted as in the declared tables.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+pub struct Cost {
+    /// The calls to the store.
+    pub queries: f64,
+    /// The distinct shards that are asked. On a ring, the partitions, apart from queries that ask every node.
+    pub shards: f64,
+    pub rows_examined: f64,
+    pub rows_returned: f64,
+    /// The rows, entries of global indexes and copies that are written.
+    pub rows_written: f64,
+}
+
+pub fn explain(database: &dyn Database, mut trial: Trial) -> Explanation {
+    let sentences = sentences(database, &trial);
+    if !database.schema().tables.iter().any(|table| is_spread(database, table)) {
+        let tables = trial.routes.drain(..).flat_map(|route| route.tables).collect();
+        trial.routes.push(TrialRoute { tables, reach: Reach::One, lookup: None });
     }
-    let Explanation {
+    let route = |(place, TrialRoute { tables, reach, lookup })| RouteExplanation {
+        tables,
+        reach: Reach::name(reach),
+        lookup,
+        per_row: place > 0,
+    };
+    let Trial { mean_calls: queries, shards, rows_examined, rows_returned, rows_written, .. } = trial;
+    let reads = trial.scans.into_iter().filter(|scan| !scan.is_for_copies);
+    Explanation {
+        routes: trial.routes.into_iter().enumerate().map(route).collect(),
+        reads: reads.map(|TableScan { table, index, .. }| TableRead { table, index }).collect(),
+        sorted: trial.is_sorted,
+        local_indexes_written: trial.local_indexes_written,
+        global_indexes_written: trial.global_indexes_written,
+        copies_written: trial.copies_written,
+        cost: Cost { queries, shards, rows_examined, rows_returned, rows_written },
         sentences,
-        local_indexes_written: local,
-        global_indexes_written: global,
-        copies_written: copies,
-        ..
-    } = &mut explanation;
-    sentences.extend(statement.is_sorted.then(|| text!("query.sorted").to_string()));
-    let finds_rows = !is_insert && write.is_some_and(|write| !write.is_by_key);
-    sentences.extend(finds_rows.then(|| text!("query.writes-each").to_string()));
-    sentences.extend(index_sentences(local, global));
+    }
+}
+
+/// Returns a table by the name that a trial has for it.
+pub fn table_named<'d>(database: &'d dyn Database, name: &str) -> Option<&'d Table> {
+    database.schema().tables.iter().find(|own| own.name == name)
+}
+
+/// Returns whether a table's rows are spread over several shards, or over a ring.
+pub fn is_spread(database: &dyn Database, table: &Table) -> bool {
+    table.store == Store::Ring
+        || database.source().stores.iter().any(|own| own.part == table.part && own.shards.len() > 1)
+}
+
+/// Says which shards a request asks, how it finds its rows, and what else it writes.
+pub fn sentences(database: &dyn Database, trial: &Trial) -> Vec<String> {
+    let mut sentences = Vec::new();
+    for scan in &trial.scans {
+        let Some(table) = table_named(database, &scan.table) else { continue };
+        let reach = (is_spread(database, table) && !scan.is_for_foreign_key)
+            .then(|| reach_sentence(table, scan, trial));
+        sentences.extend(scan.is_for_foreign_key.then(|| text!("query.children", table = scan.table)));
+        sentences.extend(match (reach, scan.is_for_copies) {
+            (Some(how), true) => vec![text!("query.finds-copies", how)],
+            (reach, _) => {
+                reach.into_iter().flat_map(|reach| [Some(reach), few_keys(table)]).flatten().collect()
+            }
+        });
+        sentences.push(access_sentence(scan));
+        sentences.extend(scan.converted.as_ref().map(|column| text!("query.converted", column)));
+    }
+    // An insert reads nothing.
+    for route in
+        trial.routes.iter().filter(|route| trial.scans.iter().all(|scan| !route.tables.contains(&scan.table)))
+    {
+        let table = route
+            .tables
+            .first()
+            .and_then(|name| table_named(database, name))
+            .filter(|table| is_spread(database, table) && trial.error.is_none());
+        sentences.extend(table.map(|own| {
+            let (table, key) = (&own.name, own.names(&own.shard_key).join(separator()));
+            match own.store {
+                _ if own.is_reference => text!("query.reference-write", table),
+                Store::Ring => text!("query.ring.one", table, key),
+                _ if key.is_empty() => text!("query.no-key", table),
+                _ => text!("tables.rows.routed", table, key),
+            }
+        }));
+    }
+    let is_together = |route: &&TrialRoute| {
+        route.tables.len() > 1
+            && table_named(database, &route.tables[0]).is_some_and(|table| is_spread(database, table))
+    };
+    sentences.extend(
+        trial
+            .routes
+            .iter()
+            .filter(is_together)
+            .map(|route| text!("query.co-located", tables = route.tables.join(separator()))),
+    );
+    sentences.extend(trial.is_sorted.then(|| text!("query.sorted").to_string()));
+    let (local, global, copies) =
+        (&trial.local_indexes_written, &trial.global_indexes_written, &trial.copies_written);
+    sentences.extend(
+        (!local.is_empty())
+            .then(|| text!("query.writes-local", count = local.len(), names = local.join(separator()))),
+    );
+    sentences.extend(
+        (!global.is_empty())
+            .then(|| text!("query.writes-global", count = global.len(), names = global.join(separator()))),
+    );
     sentences
         .extend((!copies.is_empty()).then(|| text!("query.writes-copies", names = copies.join(separator()))));
-    for route in statement.routes.iter().filter(|route| route.purpose == Purpose::Copies) {
-        sentences.push(text!("query.finds-copies", how = reach_sentence(data, statement, route, None)));
-        sentences.push(access_sentence(routing_table(data, route), &route.steps[0]));
-    }
-    explanation
+    sentences.extend(trial.has_deferred_copies.then(|| text!("tables.by-workers").to_string()));
+    sentences.extend(trial.error.as_ref().map(|problem| text!("query.fails", problem)));
+    sentences.dedup();
+    sentences
 }
 
-/// Says which local and global indexes a write changes.
-pub fn index_sentences(local: &[String], global: &[String]) -> impl Iterator<Item = String> + use<> {
-    let local = (!local.is_empty())
-        .then(|| text!("query.writes-local", count = local.len(), names = local.join(separator())));
-    let global = (!global.is_empty())
-        .then(|| text!("query.writes-global", count = global.len(), names = global.join(separator())));
-    local.into_iter().chain(global)
-}
-
-fn routing_table<'d>(data: &'d Data, route: &Route) -> &'d Table {
-    data.table(route.steps[route.routed_by].table)
-}
-
-pub fn reach_name(reach: Reach) -> &'static str {
-    match reach {
-        Reach::One => "one",
-        Reach::Some => "some",
-        Reach::Lookup => "lookup",
-        Reach::Every => "every",
-        Reach::Reference => "reference",
-    }
-}
-
-fn column_names(table: &Table, columns: impl Iterator<Item = usize>) -> String {
-    Vec::from_iter(columns.map(|column| table.columns[column].name.as_str())).join(", ")
-}
-
-fn reach_sentence(data: &Data, statement: &Statement, route: &Route, lookup: Option<&str>) -> String {
-    let own = routing_table(data, route);
-    let (table, key) = (&own.name, column_names(own, own.shard_key.iter().copied()));
-    match (route.reach, own.store == Store::Ring) {
-        (Reach::One, true) => text!("query.ring.one", table, key),
-        (Reach::Some, true) => text!("query.ring.some", table, key),
-        (_, true) => text!("query.ring.every", table, key),
-        (Reach::One | Reach::Some | Reach::Every, _) if own.store == Store::Unsharded => {
-            text!("query.unsharded").to_string()
-        }
-        (Reach::Reference, _) if statement.write.is_some() => text!("query.reference-write", table),
-        (Reach::Reference, _) => text!("query.reference", table),
-        (Reach::Lookup, _) => text!("query.lookup", table, index = lookup.unwrap_or_default()),
-        _ if own.shard_key.is_empty() => text!("query.no-key", table),
-        (Reach::One, _) => text!("query.one", table, key),
-        (Reach::Some, _) => text!("query.some", table, key),
-        (Reach::Every, _) => text!("query.every", table, key),
+fn reach_sentence(own: &Table, scan: &TableScan, trial: &Trial) -> String {
+    let (table, key) = (&own.name, own.names(&own.shard_key).join(separator()));
+    let has_several =
+        trial.routes.iter().any(|route| route.reach == Reach::Some && route.tables.contains(table));
+    match (own.store, scan.is_routed) {
+        (Store::Ring, true) if has_several => text!("query.ring.some", table, key),
+        (Store::Ring, true) => text!("query.ring.one", table, key),
+        (Store::Ring, false) => text!("query.ring.every", table, key),
+        _ if own.is_reference => text!("query.reference", table),
+        _ if let Some(index) = &scan.lookup => text!("query.lookup", index, table),
+        (_, true) => text!("tables.rows.routed", table, key),
+        (_, false) if key.is_empty() => text!("query.no-key", table),
+        (_, false) => text!("query.every", table, key),
     }
 }
 
@@ -169,40 +183,16 @@ fn few_keys(table: &Table) -> Option<String> {
     })
 }
 
-/// Warns of an equality with a number that its column does not have.
-fn absent_value(data: &Data, Condition { field, test, .. }: &Condition) -> Option<String> {
-    let (Test::Equal(Value::Constant(value)), own) = (test, &data.table(field.table).columns[field.column])
-    else {
-        return None;
+fn access_sentence(TableScan { table, index, sought, filtered, .. }: &TableScan) -> String {
+    let (columns, filtered) = (sought.join(separator()), filtered.join(separator()));
+    let read = match index.as_deref() {
+        None if filtered.is_empty() => return text!("query.scan", table),
+        None => return text!("query.scan-filter", table, filtered),
+        Some(index) if sought.is_empty() => text!("query.index-order", table, index),
+        Some("PRIMARY") => text!("query.primary-key", table, columns),
+        Some(index) => text!("query.index", table, index, columns),
     };
-    let (least, most) = (own.least(), own.least() + own.values as i64 - 1);
-    let is_in_a_row =
-        || data.column(field.table, field.column).iter().any(|other| i64::from(*other) == *value);
-    (!(least..=most).contains(value) && !is_in_a_row())
-        .then(|| text!("query.absent-value", column = own.name, least, most = amount(most as f64)))
-}
-
-fn index_name<'t>(table: &'t Table, step: &Step) -> Option<&'t str> {
-    match step.access {
-        Access::Scan | Access::HashJoin => None,
-        Access::PrimaryKey => Some("PRIMARY"),
-        Access::Index(index) => Some(&table.indexes[index].name),
-    }
-}
-
-fn access_sentence(own: &Table, step: &Step) -> String {
-    let (table, index) = (&own.name, index_name(own, step).unwrap_or_default());
-    let columns = column_names(own, step.seek.iter().map(|condition| condition.field.column));
-    let filtered = column_names(own, step.filters.iter().map(|condition| condition.field.column));
-    let read = match step.access {
-        Access::Scan if step.filters.is_empty() => return text!("query.scan", table),
-        Access::Scan => return text!("query.scan-filter", table, filtered),
-        Access::HashJoin => return text!("query.hash-join", table, columns),
-        _ if step.seek.is_empty() => text!("query.index-order", table, index),
-        Access::PrimaryKey => text!("query.primary-key", table, columns),
-        Access::Index(_) => text!("query.index", table, index, columns),
-    };
-    if step.filters.is_empty() { read } else { text!("query.then-filter", read, filtered) }
+    if filtered.is_empty() { read } else { text!("query.then-filter", read, filtered) }
 }
 
 /// Formats a mean number of rows or shards.
@@ -210,21 +200,14 @@ pub fn amount(count: f64) -> String {
     Unit::Count.written(if count >= 10.0 { count.round() } else { (count * 10.0).round() / 10.0 })
 }
 
+pub fn skipped_sentence(Skipped { what, line, count, .. }: &Skipped) -> String {
+    text!("sql.skipped", what, count = *count, line = *line)
+}
+
 /// Returns what the simulation of tables leaves out, one sentence each.
-pub fn simplifications(data: &Data) -> Vec<String> {
-    let tables = &data.schema.tables;
+pub fn simplifications(database: &dyn Database) -> Vec<String> {
     let scale =
-        (data.scale.0 > 1).then(|| text!("query.simplified.scale", scale = amount(data.scale.0 as f64)));
-    let always = [
-        text!("query.simplified.defaults"),
-        text!("query.simplified.parameters"),
-        text!("query.simplified.writes"),
-        text!("query.simplified.null"),
-        text!("query.simplified.unchecked"),
-    ];
-    let reference =
-        tables.iter().any(|table| table.is_reference).then_some(text!("query.simplified.reference"));
-    let ring =
-        tables.iter().any(|table| table.store == Store::Ring).then_some(text!("query.simplified.ring"));
-    scale.into_iter().chain(always.into_iter().chain(reference).chain(ring).map(String::from)).collect()
+        (database.scale() > 1).then(|| text!("tables.rows.scale", scale = amount(database.scale() as f64)));
+    let always = [text!("tables.rows.start"), text!("tables.rows.parameters"), text!("tables.rows.planner")];
+    scale.into_iter().chain(always.map(String::from)).collect()
 }

@@ -1,26 +1,19 @@
-//! From SQL or CQL text to the plans of [`faultline_tables`]. Everything here is a pure function, and simulates nothing.
+//! Advice on tables and statements. Everything here is a pure function of a [`Database`], and simulates nothing.
 //!
-//! - [`read_tables`] reads `CREATE TABLE` statements or a whole dump, and [`print`] writes them again.
-//! - [`plan_request`] plans statements. It chooses shards as Vitess does and indexes as MySQL does, and on a ring
-//!   it refuses what Cassandra refuses.
-//! - [`trial`] executes a plan on the initial rows, [`explanation`] puts it into words, and [`cures`] proposes
-//!   changes to the tables that make it cheaper.
+//! - [`explanation`] puts the trial of a request into words.
+//! - [`cures`] proposes changes to the tables that make it cheaper.
+//! - [`print`] writes tables and queries.
 
 pub mod cures;
-mod declarations;
 pub mod explanation;
-mod planner;
 pub mod print;
-mod syntax;
-pub mod trial;
 
-pub use declarations::{DEFAULT_ROWS, Declared, Skipped, StoreText, read_stores, read_tables};
-pub use planner::{plan_literally, plan_request};
-pub use syntax::sizes::read_size;
-pub use syntax::tokens::TEXT_BYTES_MAX;
+pub use faultline_relational::{DEFAULT_ROWS, open, read_size};
 
-use faultline_texts_core::text;
+use faultline_tables::database::{Database, Detail, ErrorKind, Source, SourceError, StoreSource};
+use faultline_texts::text;
 use std::fmt;
+use std::rc::Rc;
 
 /// Why tables or a statement cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -31,23 +24,15 @@ pub struct QueryError {
     pub kind: ErrorKind,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ErrorKind {
-    /// The text is wrong, or uses syntax that is not supported.
-    Invalid,
-    /// The real store would refuse the statement.
-    Refused,
-    /// A ring would accept the statement only with `ALLOW FILTERING`.
-    NeedsFiltering,
+impl QueryError {
+    pub fn invalid(message: impl Into<String>) -> QueryError {
+        QueryError { line: 1, message: message.into(), kind: ErrorKind::Invalid }
+    }
 }
 
-impl QueryError {
-    fn invalid(line: usize, message: impl Into<String>) -> QueryError {
-        QueryError { line, message: message.into(), kind: ErrorKind::Invalid }
-    }
-
-    fn refused(message: impl Into<String>) -> QueryError {
-        QueryError { line: 1, message: message.into(), kind: ErrorKind::Refused }
+impl From<SourceError> for QueryError {
+    fn from(SourceError { line, message, kind, .. }: SourceError) -> QueryError {
+        QueryError { line, message, kind }
     }
 }
 
@@ -59,20 +44,12 @@ impl fmt::Display for QueryError {
 
 impl std::error::Error for QueryError {}
 
-/// Checks a count against its limit. `what` names the things that are counted.
-fn at_most(count: usize, most: usize, line: usize, what: &str) -> Result<(), QueryError> {
-    if count > most { Err(QueryError::invalid(line, text!("sql.too-many", what, most))) } else { Ok(()) }
+/// Reads the tables of one store, with only a few rows.
+pub fn read_tables(store: StoreSource) -> Result<Rc<dyn Database>, QueryError> {
+    Ok(open(&Source { stores: vec![store], requests: Vec::new(), detail: Detail::Least })?)
 }
 
-/// Returns the error for a name that is none of the known ones.
-fn unknown<'k>(line: usize, problem: String, known: impl Iterator<Item = &'k str>) -> QueryError {
-    const LISTED_MAX: usize = 12;
-    let mut known = Vec::from_iter(known.take(LISTED_MAX + 1));
-    if let Some(last) = known.get_mut(LISTED_MAX) {
-        *last = "…";
-    }
-    if known.is_empty() {
-        return QueryError::invalid(line, problem);
-    }
-    QueryError::invalid(line, text!("sql.known", problem, known = known.join(", ")))
+/// Makes the database of some tables with one named request, in place of their own.
+pub fn with_request(source: &Source, texts: &[String]) -> Result<Rc<dyn Database>, QueryError> {
+    Ok(open(&Source { requests: vec![("request".to_string(), texts.to_vec())], ..source.clone() })?)
 }

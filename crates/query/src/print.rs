@@ -1,40 +1,34 @@
 //! Writes tables and queries as text that reads back the same.
 
-use crate::syntax::statements::{ColumnName, Expression, OPERATORS, Operand, Operator, Statement};
-use faultline_tables::schema::{Column, Schema, Store, Table};
+use faultline_rows::splitter::Syntax;
+use faultline_tables::outline::{Item, Operand, Outline};
+use faultline_tables::schema::{Column, ColumnId, Index, Schema, Store, Table};
 use std::fmt::Write;
 
-/// The words that would begin a constraint if they stood unquoted in a column's place.
-const KEYWORDS: [&str; 12] = [
-    "constraint",
-    "primary",
-    "shard",
-    "foreign",
-    "check",
-    "exclude",
-    "fulltext",
-    "spatial",
-    "unique",
-    "global",
-    "key",
-    "index",
-];
+/// The words that cannot stand unquoted in the place of a name.
+const KEYWORDS: &str = "and by check constraint exclude foreign from fulltext global group index key like limit not null on or \
+                        order primary select set shard spatial table unique values where";
 
-/// Puts a name in quotes if it needs them.
-pub fn quoted(name: &str) -> String {
+/// Puts a name in quotes if it needs them. Only MySQL keeps the case of a plain name.
+pub fn quoted(name: &str, syntax: Syntax) -> String {
     let is_plain = name.chars().all(|letter| letter.is_alphanumeric() || letter == '_')
         && name.starts_with(|letter: char| !letter.is_ascii_digit())
-        && !KEYWORDS.iter().any(|keyword| keyword.eq_ignore_ascii_case(name));
-    match name {
+        && (syntax == Syntax::MySql || name == name.to_lowercase())
+        && !KEYWORDS.split(' ').any(|keyword| keyword.eq_ignore_ascii_case(name));
+    match syntax {
         _ if is_plain => name.to_string(),
-        _ if name.contains('"') => format!("`{name}`"),
-        _ => format!("\"{name}\""),
+        Syntax::MySql => format!("`{}`", name.replace('`', "``")),
+        _ => format!("\"{}\"", name.replace('"', "\"\"")),
     }
+}
+
+fn names(table: &Table, columns: &[usize]) -> String {
+    Vec::from_iter(columns.iter().map(|column| quoted(&table.columns[*column].name, table.syntax))).join(", ")
 }
 
 /// Writes the tables of one store.
 pub fn tables(schema: &Schema, part: usize) -> String {
-    Vec::from_iter(schema.tables.iter().filter(|own| own.part == part).map(|own| table(schema, own)))
+    Vec::from_iter(schema.declared().filter(|(_, own)| own.part == part).map(|(_, own)| table(schema, own)))
         .join("\n")
 }
 
@@ -45,10 +39,8 @@ pub fn size(count: u64) -> String {
     unit.map_or_else(|| count.to_string(), |(unit, suffix)| format!("{}{suffix}", count / unit))
 }
 
-fn table(schema: &Schema, table: &Table) -> String {
-    let names = |columns: &[usize]| {
-        Vec::from_iter(columns.iter().map(|column| quoted(&table.columns[*column].name))).join(", ")
-    };
+pub(crate) fn table(schema: &Schema, table: &Table) -> String {
+    let names = |columns: &[usize]| names(table, columns);
     let mut lines = Vec::from_iter(table.columns.iter().map(|own| column(schema, table, own)));
     let is_on_ring = table.store == Store::Ring;
     if is_on_ring && table.shard_key.len() > 1 {
@@ -69,7 +61,7 @@ fn table(schema: &Schema, table: &Table) -> String {
         |source| format!("copy of {}", schema.tables[source].name),
     );
     let kind = if table.is_reference { "REFERENCE TABLE" } else { "TABLE" };
-    let mut text = format!("CREATE {kind} {} ( -- {remark}\n", quoted(&table.name));
+    let mut text = format!("CREATE {kind} {} ( -- {remark}\n", quoted(&table.name, table.syntax));
     for (place, (line, comment)) in lines.iter().enumerate() {
         let _ = writeln!(text, "  {line}{}{comment}", if place + 1 < lines.len() { "," } else { "" });
     }
@@ -89,29 +81,26 @@ fn table(schema: &Schema, table: &Table) -> String {
         );
     }
     text.push_str(";\n");
-    for index in &table.indexes {
-        let (unique, global) =
-            (if index.is_unique { "UNIQUE " } else { "" }, if index.is_global { "GLOBAL " } else { "" });
-        let _ = writeln!(
-            text,
-            "CREATE {unique}{global}INDEX {} ON {} ({});",
-            quoted(&index.name),
-            quoted(&table.name),
-            names(&index.columns)
-        );
-    }
+    text.extend(table.indexes.iter().map(|own| index(table, own)));
     text
+}
+
+pub(crate) fn index(table: &Table, index: &Index) -> String {
+    let (unique, global) =
+        (if index.is_unique { "UNIQUE " } else { "" }, if index.is_global { "GLOBAL " } else { "" });
+    let [name, on] = [&index.name, &table.name].map(|name| quoted(name, table.syntax));
+    format!("CREATE {unique}{global}INDEX {name} ON {on} ({});\n", names(table, &index.columns))
 }
 
 /// Returns a column's declaration and its comment.
 fn column(schema: &Schema, table: &Table, column: &Column) -> (String, String) {
-    let mut line = format!("{} {}", quoted(&column.name), column.type_name);
+    let mut line = format!("{} {}", quoted(&column.name, table.syntax), column.type_name);
     if let Some(to) = column.references {
         let _ = write!(
             line,
             " REFERENCES {} ({})",
-            quoted(&schema.tables[to.table].name),
-            quoted(&schema.column(to).name)
+            quoted(&schema.tables[to.table].name, table.syntax),
+            quoted(&schema.column(to).name, table.syntax)
         );
     }
     let copy = column.copy.map(|copy| {
@@ -128,72 +117,54 @@ fn column(schema: &Schema, table: &Table, column: &Column) -> (String, String) {
     (line, if remarks.is_empty() { String::new() } else { format!(" -- {}", remarks.join(", ")) })
 }
 
-fn column_name(name: &ColumnName) -> String {
-    let table = name.table.as_ref().map_or_else(String::new, |table| format!("{}.", quoted(&table.text)));
-    table + &quoted(&name.column.text)
-}
-
-fn operand(operand: &Operand) -> String {
-    match operand {
-        Operand::Column(name) => column_name(name),
-        Operand::Number(number) => number.to_string(),
-        Operand::Text(text) => format!("'{text}'"),
-        Operand::Null => "NULL".to_string(),
-        Operand::Parameter(name) => name.clone(),
-    }
-}
-
-pub(crate) fn expression(expression: &Expression) -> String {
-    match expression {
-        Expression::All(table) => {
-            table.as_ref().map_or_else(|| "*".to_string(), |table| format!("{}.*", quoted(&table.text)))
-        }
-        Expression::Operand(own) => operand(own),
-        Expression::Count(name) => {
-            format!("COUNT({})", name.as_ref().map_or_else(|| "*".to_string(), column_name))
-        }
-        Expression::Sum(name) => format!("SUM({})", column_name(name)),
-    }
-}
-
-/// Writes a `SELECT`. Its joins become a list of tables, and conditions on `NULL` are left out.
-pub(crate) fn select(statement: &Statement) -> String {
-    let with_alias = |text: String, alias: &Option<crate::syntax::Name>| {
-        alias.iter().fold(text, |text, alias| format!("{text} AS {}", quoted(&alias.text)))
+/// Writes a `SELECT`, whose joins become a list of tables. Returns `None` unless the outline has all of it.
+pub(crate) fn select(schema: &Schema, outline: &Outline, parameters: &[String]) -> Option<String> {
+    let syntax = schema.tables[*outline.tables.first().filter(|_| outline.is_complete)?].syntax;
+    let table = |table: usize| quoted(&schema.tables[table].name, syntax);
+    let column = |id: ColumnId| {
+        let name = quoted(&schema.column(id).name, syntax);
+        if outline.tables.len() > 1 { format!("{}.{name}", table(id.table)) } else { name }
     };
-    let selected = statement.selected.iter().map(|(own, alias)| with_alias(expression(own), alias));
-    let sources =
-        statement.sources.iter().map(|source| with_alias(quoted(&source.table.text), &source.alias));
-    let predicates =
-        statement.predicates.iter().filter(|predicate| predicate.operator != Operator::Is).map(|predicate| {
-            let (column, operands) = (
-                column_name(&predicate.column),
-                Vec::from_iter(predicate.operands.iter().map(operand)).join(", "),
-            );
-            match OPERATORS.iter().find(|(_, operator)| *operator == predicate.operator) {
-                Some((symbol, _)) => format!("{column} {symbol} {operands}"),
-                None => format!("{column} IN ({operands})"),
-            }
+    let item = |item: &Item| match item {
+        Item::Column(id) => Some(column(*id)),
+        Item::Total(function, id) => Some(format!("{function}({})", id.map_or("*".to_string(), column))),
+        Item::Computed => None,
+    };
+    let operand = |operand: &Operand| match operand {
+        Operand::Parameter(place) => parameters.get(*place).cloned(),
+        Operand::Constant(value) => Some(value.literal()),
+        Operand::Computed => None,
+    };
+    let (mut returned, mut order) = (Vec::new(), Vec::new());
+    let mut conditions = Vec::from_iter(outline.joins.iter().map(|pair| pair.map(column).join(" = ")));
+    for (name, own) in &outline.returned {
+        let is_renamed = own.column().is_some_and(|id| schema.column(id).name != *name);
+        returned.push(if is_renamed {
+            format!("{} AS {}", item(own)?, quoted(name, syntax))
+        } else {
+            item(own)?
         });
-    let order = statement
-        .order
-        .iter()
-        .map(|(key, is_descending)| expression(key) + if *is_descending { " DESC" } else { "" });
+    }
+    for own in &outline.conditions {
+        conditions.push(match &own.operands.iter().map(operand).collect::<Option<Vec<_>>>()?[..] {
+            [only] => format!("{} {} {only}", column(own.column), own.operator.symbol()),
+            all => format!("{} IN ({})", column(own.column), all.join(", ")),
+        });
+    }
+    for (key, is_descending) in &outline.order {
+        order.push(item(key)? + if *is_descending { " DESC" } else { "" });
+    }
     let clauses = [
-        (
-            if statement.is_distinct { "SELECT DISTINCT" } else { "SELECT" },
-            Vec::from_iter(selected).join(", "),
-        ),
-        ("FROM", Vec::from_iter(sources).join(", ")),
-        ("WHERE", Vec::from_iter(predicates).join(" AND ")),
-        ("GROUP BY", Vec::from_iter(statement.groups.iter().map(expression)).join(", ")),
-        ("ORDER BY", Vec::from_iter(order).join(", ")),
-        ("LIMIT", statement.limit.iter().map(operand).collect()),
-        ("OFFSET", statement.offset.iter().map(operand).collect()),
-        ("ALLOW", if statement.allows_filtering { "FILTERING" } else { "" }.to_string()),
+        ("SELECT", returned.join(", ")),
+        ("FROM", Vec::from_iter(outline.tables.iter().copied().map(table)).join(", ")),
+        ("WHERE", conditions.join(" AND ")),
+        ("ORDER BY", order.join(", ")),
+        ("LIMIT", outline.limit.iter().map(u64::to_string).collect()),
     ];
-    Vec::from_iter(
-        clauses.iter().filter(|(_, body)| !body.is_empty()).map(|(word, body)| format!("{word} {body}")),
+    Some(
+        Vec::from_iter(
+            clauses.iter().filter(|(_, body)| !body.is_empty()).map(|(word, body)| format!("{word} {body}")),
+        )
+        .join(" "),
     )
-    .join(" ")
 }

@@ -9,6 +9,7 @@ use faultline_rows::program;
 use faultline_rows::value::{Collation, Row, Value};
 use sqlparser::ast;
 use std::any::Any;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 #[derive(Clone, Debug, Default)]
@@ -18,6 +19,9 @@ pub struct Schema {
     pub views: Vec<Rc<View>>,
     pub enumerations: Vec<Rc<Enumeration>>,
     pub sequences: Vec<Sequence>,
+    /// Whether these are a scenario's tables. Designs with different engines share them, so they can have the types of either
+    /// engine, index a whole `TEXT`, and be named in any letter case and under any database.
+    pub is_lenient: bool,
     /// The last id of an index or a sequence.
     last_id: u32,
 }
@@ -42,6 +46,45 @@ pub struct Table {
     pub is_index: bool,
     /// `None` if the table has all the rows that it was declared with.
     pub scale: Option<Rc<Scale>>,
+    /// What places its rows if the shards are ranges of values. `None` if they are ranges of hashes.
+    pub ranges: Option<Rc<Ranges>>,
+    pub watch: Watch,
+}
+
+/// What the callers and the observers of a scenario need to know about a table's rows.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct Watch {
+    /// Whether a write returns the rows that it has changed.
+    pub lists_changes: bool,
+    /// Whether a read returns its whole rows, because they have copies of others.
+    pub lists_reads: bool,
+    /// Whether it has the entries of a global index that workers write.
+    pub is_deferred: bool,
+}
+
+/// Spreads the values of a shard key's first column evenly and in order over the keyspace IDs from `AA` to `ZZ`.
+#[derive(Debug, PartialEq)]
+pub struct Ranges {
+    /// The encoded values that the table begins with, or an even sample of them.
+    values: Vec<Vec<u8>>,
+    collation: Collation,
+}
+
+impl Ranges {
+    const POINTS: usize = 26 * 26;
+
+    pub fn new<'v>(values: impl Iterator<Item = &'v Value>, collation: Collation) -> Ranges {
+        let all = Vec::from_iter(BTreeSet::from_iter(values.map(|value| key::encoded(value, collation))));
+        let count = all.len().min(Ranges::POINTS);
+        Ranges { values: (0..count).map(|place| all[place * all.len() / count].clone()).collect(), collation }
+    }
+
+    pub fn point(&self, value: &Value) -> u32 {
+        let bytes = key::encoded(value, self.collation);
+        let rank = self.values.partition_point(|own| *own <= bytes).saturating_sub(1);
+        let place = (2 * rank + 1) * Ranges::POINTS / (2 * self.values.len().max(1));
+        u32::from_be_bytes([b'A' + (place / 26) as u8, b'A' + (place % 26) as u8, b'A', b'A'])
+    }
 }
 
 /// How many times larger a declared table is than its generated rows.
@@ -93,6 +136,8 @@ pub struct Index {
     pub is_unique: bool,
     /// `NULLS NOT DISTINCT`.
     pub has_one_null: bool,
+    /// Whether MySQL has made it for a foreign key, and drops it once another index serves that key.
+    pub is_implicit: bool,
     /// The conditions of a partial index.
     pub conditions: Vec<Expr>,
     pub serves: Serves,
@@ -153,6 +198,10 @@ pub struct Sequence {
 }
 
 impl Schema {
+    pub fn lenient() -> Schema {
+        Schema { is_lenient: true, ..Schema::default() }
+    }
+
     /// Returns the schema that a node holds.
     pub fn of(held: Option<Rc<dyn program::Schema>>) -> Rc<Schema> {
         held.and_then(|schema| (schema as Rc<dyn Any>).downcast().ok()).unwrap_or_default()
@@ -164,7 +213,13 @@ impl Schema {
     }
 
     pub fn find_table(&self, name: &str) -> Option<&Rc<Table>> {
-        self.tables.iter().find(|table| table.name == name)
+        let in_any_case = || {
+            self.tables.iter().find(|table| {
+                self.is_lenient
+                    && name.rsplit('.').next().is_some_and(|name| table.name.eq_ignore_ascii_case(name))
+            })
+        };
+        self.tables.iter().find(|table| table.name == name).or_else(in_any_case)
     }
 
     pub fn find_view(&self, name: &str) -> Option<&Rc<View>> {
@@ -290,8 +345,19 @@ impl Table {
     /// Returns a row's keyspace ID, or `None` in a reference table.
     pub fn point_of(&self, row: &[Value]) -> Option<u32> {
         let key = self.shard_key();
-        (!key.is_empty())
-            .then(|| point(key.iter().map(|column| (&row[*column], self.columns[*column].ty.collation()))))
+        (!key.is_empty()).then(|| self.point(&key, key.iter().map(|column| &row[*column])))
+    }
+
+    /// Returns the keyspace ID of the values of the shard key. Equal values have the same hash in all tables.
+    pub fn point<'v>(&self, key: &[usize], mut values: impl Iterator<Item = &'v Value>) -> u32 {
+        if let Some(ranges) = &self.ranges {
+            return values.next().map_or(0, |first| ranges.point(first));
+        }
+        let mut bytes = Vec::new();
+        key.iter()
+            .zip(values)
+            .for_each(|(column, value)| key::encode(value, self.columns[*column].ty.collation(), &mut bytes));
+        (fastmurmur3::murmur3_x64_128(&bytes, 0) >> 32) as u32
     }
 
     /// Returns each global index with the table of its entries.
@@ -327,11 +393,4 @@ impl Table {
         });
         computed.chain(indexed).chain(self.checks.iter_mut().map(|check| &mut check.condition))
     }
-}
-
-/// Returns the keyspace ID of a shard key's values. Equal values have the same one in all tables.
-pub fn point<'v>(values: impl Iterator<Item = (&'v Value, Collation)>) -> u32 {
-    let mut bytes = Vec::new();
-    values.for_each(|(value, collation)| key::encode(value, collation, &mut bytes));
-    (fastmurmur3::murmur3_x64_128(&bytes, 0) >> 32) as u32
 }

@@ -142,25 +142,20 @@ pub fn unjudged_transactions(design: &Design, kinds: &[&str]) -> Option<Unjudged
 
 /// Describes the results of queries whose age no checker knows: totals, long results and reference tables.
 pub(crate) fn unjudged_results(run: &ClusterRun) -> Option<Unjudged> {
-    let count = Some(run.recorder().unchecked).filter(|count| *count > 0)?;
-    if run.database().is_some() {
-        return Some(Unjudged::because(text!(
-            "rule.unchecked-results",
-            count = faultline_measure::written::whole(count)
-        )));
-    }
-    run.catalog()?;
-    Some(Unjudged::because(text!(
-        "promise.unjudged.results",
-        count = faultline_measure::written::whole(count)
-    )))
+    let count = Some(run.recorder().unchecked).filter(|count| *count > 0 && run.database().is_some())?;
+    let mut kinds = run.database()?.source().stores.iter().flat_map(|store| &store.kinds);
+    let count = faultline_measure::written::whole(count);
+    Some(Unjudged::because(match kinds.any(|kind| kind.is_queued) {
+        true => text!("rule.unchecked-queued", count),
+        false => text!("rule.unchecked-results", count),
+    }))
 }
 
 /// Describes the reads of copies that workers had left outdated for longer than a limit. The other checkers compare
 /// a row only with the writes to that row, so they do not see these.
 pub(crate) fn unjudged_copy_reads(run: &ClusterRun, limit: SimDuration) -> Option<Unjudged> {
-    let catalog = run.catalog().filter(|catalog| !catalog.deferred.is_empty())?;
-    let tallies = (0..catalog.deferred.start).filter_map(|request| run.request_tally(request));
+    let tallies =
+        (0..run.database()?.source().requests.len()).filter_map(|request| run.request_tally(request));
     let count: u64 = tallies.map(|tally| tally.outdated_for.count_above(limit)).sum();
     (count > 0).then(|| Unjudged::because(text!("promise.unjudged.copy-reads", count)))
 }

@@ -42,7 +42,6 @@ use faultline_engine::SimTime;
 use faultline_measure::recorder::Counts;
 use faultline_measure::written::whole;
 use faultline_quantity::Unit;
-use faultline_scenario::database::store_with_tables;
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
@@ -112,7 +111,7 @@ fn misfit_under(
         | Promise::P99Below { .. }
         | Promise::BackWithin { .. } => None,
         Promise::NoRows { .. } => {
-            store_with_tables(design).is_none().then(|| NoChecker(text!("rule.no-tables")))
+            (!faultline_scenario::tables::has_tables(design)).then(|| NoChecker(text!("rule.no-tables")))
         }
         Promise::EveryViewCountedOnce if !design.counts_events() && design.aggregators().next().is_some() => {
             Some(NoChecker(text!("promise.misfit.no-sum-store")))
@@ -340,7 +339,7 @@ impl PromiseStatus {
             Promise::OnePrimary => {
                 counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
             }
-            Promise::StoresAgree if let Some(query) = run.database().and_then(|own| own.index_rule()) => {
+            Promise::StoresAgree if let Some(query) = run.database().and_then(|own| own.copy_rule()) => {
                 crate::rules::index_status(run, &query)
             }
             Promise::StoresAgree => match (copies(), run.diverged_rows().unwrap_or(0)) {
@@ -350,7 +349,7 @@ impl PromiseStatus {
                 (CopiesReport { missing: missing @ 1.., .. }, _) => {
                     counted(missing, |count| text!("promise.found.copies-lack", count))
                 }
-                (_, 0) if let Some(lacking) = behind_copy(run).or_else(|| outdated_copies(run)) => lacking,
+                (_, 0) if let Some(lacking) = behind_copy(run) => lacking,
                 (_, 0) => measured(0.0, false, text!("promise.found.copies-complete").to_string()),
                 (_, diverged) => counted(diverged, |count| text!("promise.found.diverged", count)),
             },
@@ -572,15 +571,5 @@ fn linearizable(run: &ClusterRun) -> PromiseStatus {
         (0, Some(reason), 0) => undecided(Unjudged::because(reason)),
         (0, Some(_), stale) => counted(stale, |count| text!("promise.found.stale", count)),
         _ => PromiseStatus { at, ..counted(violated, |count| text!("promise.found.no-order", count)) },
-    }
-}
-
-/// Judges the index entries and copies of a run's tables, once its requests have ended. `None` if they all agree.
-fn outdated_copies(run: &ClusterRun) -> Option<PromiseStatus> {
-    let run = run.catalog().map(|_| run.drained())?;
-    match (run.wrong_copies(), run.outdated_copies()) {
-        (0, 0) => None,
-        (0, count) => Some(undecided(Unjudged::because(text!("promise.unjudged.outdated-copies", count)))),
-        (wrong, _) => Some(counted(wrong, |count| text!("promise.found.outdated-copies", count))),
     }
 }

@@ -37,13 +37,11 @@ struct StatementFigures {
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct TablesReport {
     scale: u64,
-    /// Whether the tables keep what is written to them. Otherwise they have only sizes.
-    keeps_rows: bool,
     /// The unique and foreign keys of written tables that each shard checks only among its own rows.
     keys_across_shards: Vec<crate::rules::KeyAcrossShards>,
     stored_gb: f64,
-    /// The simulated index entries and copies that have differed from their source for longer than users wait.
-    wrong_copies: u64,
+    /// The simulated index entries and copies that differ from their source once the run has settled. `None` if it does not.
+    wrong_copies: Option<u64>,
 }
 
 pub(crate) fn requests(run: &ClusterRun, workload: &WorkloadSection) -> BTreeMap<String, RequestReport> {
@@ -51,8 +49,7 @@ pub(crate) fn requests(run: &ClusterRun, workload: &WorkloadSection) -> BTreeMap
         let tally = run.request_tally(index).cloned().unwrap_or_default();
         let succeeded = tally.latencies.count();
         let mean = |sum: u64| (succeeded > 0).then(|| sum as f64 / succeeded as f64);
-        let has_statements = run.catalog().is_some_and(|catalog| catalog.plans[index].is_some())
-            || run.database().is_some_and(|own| own.steps(index).is_some());
+        let has_statements = run.database().is_some_and(|own| own.steps(index).is_some());
         let statements = has_statements.then(|| StatementFigures {
             shard_queries: mean(tally.shard_queries),
             rows_examined: mean(tally.rows_examined),
@@ -81,8 +78,7 @@ pub(crate) fn requests(run: &ClusterRun, workload: &WorkloadSection) -> BTreeMap
 
 pub(crate) fn tables(run: &ClusterRun) -> Option<TablesReport> {
     Some(TablesReport {
-        scale: run.database().map(|own| own.scale()).or_else(|| Some(run.catalog()?.data.scale.0))?,
-        keeps_rows: run.database().is_some(),
+        scale: run.database()?.scale(),
         keys_across_shards: crate::rules::keys_across_shards(run),
         stored_gb: run.tables_gb(),
         wrong_copies: run.wrong_copies(),
@@ -97,7 +93,7 @@ pub fn text(session: &Session) -> String {
         let headings = [text!("requests.count"), text!("requests.failed"), "p50", "p99"];
         let further =
             [text!("requests.shard-queries"), text!("requests.examined"), text!("requests.written")];
-        let further = further.into_iter().filter(|_| run.catalog().is_some() || run.database().is_some());
+        let further = further.into_iter().filter(|_| run.database().is_some());
         let mut lines =
             vec![Vec::from_iter([run.name()].into_iter().chain(headings).chain(further).map(String::from))];
         lines.extend(reports.iter().map(|(name, report)| report.cells(name)));
@@ -116,9 +112,6 @@ pub fn text(session: &Session) -> String {
         out.extend(crate::coverage::unjudged_results(run).map(|unjudged| unjudged.reason + ".\n"));
         if let Some(TablesReport { scale, stored_gb, wrong_copies, keys_across_shards, .. }) = tables(run) {
             out.extend(keys_across_shards.iter().filter_map(|key| Some(key.sentence()? + "\n")));
-            out.extend(
-                run.blueprint().without_rows.iter().map(|why| text!("tables.without-rows", why) + "\n"),
-            );
             out.push_str(
                 &(text!(
                     "requests.tables",
@@ -127,8 +120,9 @@ pub fn text(session: &Session) -> String {
                 ) + "\n"),
             );
             out.extend(
-                (wrong_copies > 0)
-                    .then(|| text!("requests.wrong-copies", count = whole(wrong_copies)) + "\n"),
+                wrong_copies
+                    .filter(|count| *count > 0)
+                    .map(|count| text!("requests.wrong-copies", count = whole(count)) + "\n"),
             );
         }
     }

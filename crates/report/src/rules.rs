@@ -9,9 +9,9 @@ use faultline_engine::SimTime;
 use faultline_measure::cause::describe;
 use faultline_measure::written::whole;
 use faultline_rows::answer::Answer;
-use faultline_rows::database::Found;
-use faultline_scenario::database::{is_sharded, store_with_tables};
+use faultline_scenario::tables::is_sharded;
 use faultline_setting::shortened;
+use faultline_tables::database::Found;
 use faultline_texts::{separator, text};
 use faultline_workload::operation::Outcome;
 use serde::Serialize;
@@ -85,7 +85,7 @@ pub fn story(run: &ClusterRun, query: &str) -> (Option<SimTime>, Vec<(f64, Strin
     if evidence.at == Some(SimTime::ZERO) && evidence.entries.is_empty() {
         return (evidence.at, vec![(0.0, text!("rule.step.initial").to_string())]);
     }
-    let has_shards = store_with_tables(&run.blueprint().design).is_some_and(|(_, sql)| is_sharded(sql));
+    let has_shards = run.blueprint().design.databases().any(|(_, sql)| is_sharded(sql));
     let line = |(number, at, entry): &(usize, SimTime, Entry)| {
         let request = char::from(b'A' + *number as u8);
         let said = match entry {
@@ -131,9 +131,8 @@ pub struct KeyAcrossShards {
 }
 
 pub(crate) fn keys_across_shards(run: &ClusterRun) -> Vec<KeyAcrossShards> {
-    let has_shards = store_with_tables(&run.blueprint().design).is_some_and(|(_, sql)| is_sharded(sql));
-    let Some(database) = run.database().filter(|_| has_shards) else { return Vec::new() };
-    let checked = |key: faultline_rows::database::UncheckedKey| {
+    let Some(database) = run.database() else { return Vec::new() };
+    let checked = |key: faultline_tables::database::UncheckedKey| {
         let rule = database.rule(&key.rule).ok().filter(|rule| run.has_written_to(&**rule))?;
         let violations = match run.evaluate_rule(&*rule) {
             Ok(RuleState::Kept) => Some(0),

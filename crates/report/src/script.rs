@@ -140,10 +140,11 @@ pub fn answer(run: &ClusterRun, runner: &Runner, step: usize) -> Value {
             let rows = Vec::from_iter(rows.iter().map(|row| Vec::from_iter(row.iter().map(cell))));
             json!({"columns": columns, "rows": rows})
         }
+        _ if run.statement_result(runner, step) == Some(StatementResult::Queued) => json!({"queued": true}),
         _ if let Some(StatementResult::Failed(message)) = run.statement_result(runner, step) => {
             json!({"error": message})
         }
-        _ if let Some(StatementResult::Written { rows, copies, .. }) = run.statement_result(runner, step) => {
+        _ if let Some(StatementResult::Written { rows, copies }) = run.statement_result(runner, step) => {
             json!({"matched": rows, "copies": copies})
         }
         (Action::Send(request), Some(answer)) => answer_to(runner, request, answer),

@@ -20,7 +20,7 @@ pub enum Row {
     Register(Cell),
     Siblings(Rc<Siblings>),
     Counter(Rc<Counter>),
-    /// The CQL partitions of one token range. It is never empty.
+    /// The CQL partitions of one token range. Only the reply to a read can be empty.
     Cells(Rc<Fragment>),
 }
 
@@ -32,10 +32,14 @@ impl Default for Row {
 
 impl Row {
     pub(crate) fn of_cells(fragment: Fragment) -> Row {
-        if fragment.is_empty() { Row::default() } else { Row::Cells(Rc::new(fragment)) }
+        if fragment.is_empty() && fragment.rows_examined == 0 {
+            Row::default()
+        } else {
+            Row::Cells(Rc::new(fragment))
+        }
     }
 
-    pub(crate) fn into_cells(self) -> Option<Rc<Fragment>> {
+    pub fn into_cells(self) -> Option<Rc<Fragment>> {
         if let Row::Cells(fragment) = self { Some(fragment) } else { None }
     }
 

@@ -37,6 +37,10 @@ pub struct Output {
     /// The entries of global indexes that the proxy has to delete on other shards.
     pub outdated: Vec<(IndexId, Row)>,
     pub reads: Option<Box<Reads>>,
+    /// The rows that it has written in tables that are copied or cached.
+    pub changed: Vec<Changed>,
+    /// Whether CQL's `IF` has kept it from writing.
+    pub is_declined: bool,
     /// How many more rows the statement would have examined in tables of their declared size.
     pub unsimulated_rows: u64,
 }
@@ -44,8 +48,35 @@ pub struct Output {
 impl Output {
     /// Returns whether the statement has returned or written a row.
     pub fn has_row(&self) -> bool {
-        !self.rows.is_empty() || self.affected.is_some_and(|count| count > 0)
+        !self.is_declined && (!self.rows.is_empty() || self.affected.is_some_and(|count| count > 0))
     }
+}
+
+/// A row before and after a write. `None` stands for no row.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Changed {
+    pub table: IndexId,
+    pub old: Option<Row>,
+    pub new: Option<Row>,
+    /// The columns that the statement has assigned. Their copies are written even if their values are the same.
+    pub assigned: Rc<[usize]>,
+}
+
+impl Changed {
+    pub fn touches(&self, column: usize) -> bool {
+        self.assigned.contains(&column)
+            || self.old.as_ref().map(|row| &row[column]) != self.new.as_ref().map(|row| &row[column])
+    }
+}
+
+/// The kind of node that has answered a read.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Origin {
+    #[default]
+    Primary,
+    Replica,
+    Ring,
+    Cache,
 }
 
 /// The rows that a statement has read, for the checkers.
@@ -63,7 +94,15 @@ pub struct RowRead {
     /// The server fills in the rest. The mark is the default one if the row was never written.
     pub mark: Mark,
     pub shard: u16,
-    pub is_at_replica: bool,
+    pub origin: Origin,
+    /// The row, if its table has copies of others.
+    pub row: Option<Row>,
+}
+
+impl RowRead {
+    pub fn new(key: Key) -> RowRead {
+        RowRead { key, mark: Mark::default(), shard: 0, origin: Origin::default(), row: None }
+    }
 }
 
 /// What the stores did for a statement.

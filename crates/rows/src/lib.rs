@@ -5,14 +5,11 @@
 //! them all alike.
 //!
 //! Nodes know a statement only as a [`program`], which reads and writes through [`storage`] and gives an [`answer`].
-//! A scenario's [`database`] has the rows that a run begins with, and the statements of each [`request`]. Parsers and
-//! evaluators implement these interfaces, and no protocol links them.
+//! Parsers and evaluators implement these interfaces, and no protocol links them.
 
 pub mod answer;
-pub mod database;
 pub mod key;
 pub mod program;
-pub mod request;
 pub mod splitter;
 pub mod storage;
 pub mod store;

@@ -34,6 +34,8 @@ pub struct Mark {
     /// The commit's position in the shard's log. Zero until then.
     pub version: u64,
     pub is_delete: bool,
+    /// The handle of the rows that the commit has changed, if change data capture needs them.
+    pub event: u32,
 }
 
 impl PartialEq for Content {

@@ -112,6 +112,15 @@ impl Value {
         matches!(self, Value::Null)
     }
 
+    /// Returns the value as a statement writes it.
+    pub fn literal(&self) -> String {
+        match self {
+            Value::Null | Value::Bool(_) => self.to_string(),
+            _ if self.as_double().is_some() => self.to_string(),
+            _ => format!("'{}'", self.to_string().replace('\'', "''")),
+        }
+    }
+
     /// Returns an integer or a decimal as an exact number.
     pub fn as_decimal(&self) -> Option<BigDecimal> {
         match self {

@@ -7,7 +7,7 @@
 //! - [`design`] is the normalized form of a cluster, [`meaning`] says what its wires do, and [`names`] names
 //!   its nodes. [`flow`] follows requests through it, and [`wiring`] proposes meanings for new wires.
 //! - [`fault`] defines faults, [`requests`] parses the steps of requests, [`script`] sends single requests,
-//!   and [`prices`] has the price sheets. `tables` plans the requests that consist of SQL statements.
+//!   and [`prices`] has the price sheets. `tables` and `database` have the tables and the statements.
 //! - [`draft`] keeps drawings that cannot run yet, and [`idle`] removes their invalid parts. [`equivalence`]
 //!   decides whether an edit changes a run.
 //! - [`file_checker`] validates the other JSON files, such as challenges.

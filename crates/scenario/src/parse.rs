@@ -60,6 +60,7 @@ pub fn from_tree(tree: &Value, json: Option<&str>) -> Result<Scenario, ScenarioE
     let tree = written_out.as_ref().unwrap_or(tree);
     let mut scenario: Scenario = read_closed(tree).map_err(|error| reworded(&error, json, tree))?;
     scenario.add_named_regions();
+    crate::tables::add_proxies(&mut scenario);
     super::legacy::keep_legacy_meanings(&mut scenario);
     if let Err(error) = validate(&scenario) {
         scenario = super::legacy::with_read_only_users(&scenario).ok_or(error)?;

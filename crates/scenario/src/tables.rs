@@ -1,4 +1,4 @@
-//! The tables of a design's stores, and the plans of the named requests that consist of statements.
+//! The tables of a design's stores, and the statements of its named requests.
 //!
 //! A request's steps are SQL statements, or a store replaces them by its own `statements`. So designs side by side
 //! can answer the same request from different tables.
@@ -6,18 +6,19 @@
 pub use crate::requests::are_statements;
 
 use crate::design::{Content, Design, Wire};
-use crate::kind::Kind;
 use crate::meaning::Meaning;
-use crate::schema::{RequestSection, Scenario, ShardRange, SqlSection, WorkloadSection};
-use crate::script::Script;
-use faultline_query::trial::Shards;
-use faultline_query::{Declared, QueryError, StoreText, plan_literally, plan_request, read_stores};
-use faultline_tables::catalog::Catalog;
-use faultline_tables::data::{Data, Scale};
-use faultline_tables::plan::{Plan, Reach, Route};
-use faultline_tables::schema::{Store, Table};
-use faultline_workload::statements::ROWS_MAX;
+use crate::schema::{
+    ClusterSection, DatabaseEngine, PartSection, RequestSection, RingSection, Scenario, ShardRange,
+    SqlSection, WorkloadSection,
+};
+use faultline_rows::splitter::Syntax;
+use faultline_tables::database::{StoreSource, even_shards};
+use faultline_tables::schema::Store;
 use std::collections::BTreeMap;
+use std::ops::RangeInclusive;
+
+/// No run lasts this long, so it sees no cell being purged after a longer grace period.
+const DAY_MS: f64 = 86_400_000.0;
 
 /// Maximum length of the declarations of one store's tables.
 pub const TABLES_CHARS_MAX: usize = 200_000;
@@ -25,31 +26,39 @@ pub const TABLES_CHARS_MAX: usize = 200_000;
 /// What a database or a ring declares.
 #[derive(Clone, Debug)]
 pub struct StoreTables {
-    pub part: usize,
-    pub store: Store,
-    pub tables: String,
+    pub source: StoreSource,
     pub statements: BTreeMap<String, Vec<String>>,
+}
+
+impl StoreTables {
+    pub fn has_tables(&self) -> bool {
+        !self.source.tables.trim().is_empty()
+    }
+}
+
+pub fn database_source(part: usize, sql: &SqlSection) -> StoreSource {
+    let syntax = if sql.engine == DatabaseEngine::Mysql { Syntax::MySql } else { Syntax::PostgreSql };
+    StoreSource { part, ..StoreSource::alone(store_of(sql), syntax, &sql.tables, shards_of(sql)) }
+}
+
+fn ring_source(part: usize, ring: &RingSection) -> StoreSource {
+    StoreSource { part, purges: ring.gc_grace_ms < DAY_MS, ..StoreSource::ring(&ring.tables) }
 }
 
 pub fn stores_of(design: &Design) -> Vec<StoreTables> {
     let store = |part: usize| {
-        let (store, tables, statements) = match &design.parts[part].content {
-            Content::Database(sql) => (store_of(sql), &sql.tables, &sql.statements),
-            Content::Ring(ring) => (Store::Ring, &ring.tables, &ring.statements),
+        let (source, statements) = match &design.parts[part].content {
+            Content::Database(sql) => (database_source(part, sql), &sql.statements),
+            Content::Ring(ring) => (ring_source(part, ring), &ring.statements),
             _ => return None,
         };
-        Some(StoreTables { part, store, tables: tables.clone(), statements: statements.clone() })
+        Some(StoreTables { source, statements: statements.clone() })
     };
     (0..design.parts.len()).filter_map(store).collect()
 }
 
-/// Reads the tables of all stores. An error comes with its store's part.
-pub fn declared(stores: &[StoreTables]) -> Result<Declared, (usize, QueryError)> {
-    read_stores(&Vec::from_iter(stores.iter().map(|own| StoreText {
-        text: &own.tables,
-        store: own.store,
-        part: own.part,
-    })))
+pub fn has_tables(design: &Design) -> bool {
+    stores_of(design).iter().any(StoreTables::has_tables)
 }
 
 /// One statement of a request, and where it stands in the file.
@@ -76,7 +85,8 @@ pub fn statements_of(stores: &[StoreTables], name: &str, request: &RequestSectio
             index,
         }))
     };
-    let own = stores.iter().filter_map(|store| Some(listed(Some(store.part), store.statements.get(name)?)));
+    let own =
+        stores.iter().filter_map(|store| Some(listed(Some(store.source.part), store.statements.get(name)?)));
     let own = Vec::from_iter(own.flatten());
     if own.is_empty() && are_statements(&request.steps) { listed(None, &request.steps) } else { own }
 }
@@ -100,93 +110,67 @@ pub fn store_of(sql: &SqlSection) -> Store {
     }
 }
 
-/// Returns the initial shards of a database.
-pub fn shards_of(sql: &SqlSection) -> Shards {
-    let end = |range: &ShardRange| {
-        let mut letters = [u8::MAX; 4];
-        let given = range.to.bytes().filter(|_| range.to != "Z");
-        letters.iter_mut().zip(given).for_each(|(place, letter)| *place = letter);
+/// Returns whether a database has more than one shard, now or after a split.
+pub fn is_sharded(sql: &SqlSection) -> bool {
+    store_of(sql) != Store::Unsharded
+}
+
+/// Gives each sharded database with tables a query proxy, without which no statement could find its shards.
+pub(crate) fn add_proxies(scenario: &mut Scenario) {
+    for cluster in &mut scenario.clusters {
+        let databases = match cluster {
+            ClusterSection::ShardedSql(sql) => vec![&mut **sql],
+            ClusterSection::GossipRing(_) => Vec::new(),
+            ClusterSection::Design(design) => design
+                .parts
+                .values_mut()
+                .filter_map(
+                    |part| if let PartSection::Database(sql) = part { Some(&mut **sql) } else { None },
+                )
+                .collect(),
+        };
+        for sql in databases.into_iter().filter(|sql| is_sharded(sql) && !sql.tables.trim().is_empty()) {
+            sql.query_proxies = sql.query_proxies.max(1);
+        }
+    }
+}
+
+/// Returns the keyspace IDs of a database's initial shards. Names before A belong to the first, and those after Z to the last.
+pub fn shards_of(sql: &SqlSection) -> Vec<RangeInclusive<u32>> {
+    let point = |name: &str, last: &str, filling: u8| {
+        let mut letters = [filling; 4];
+        letters
+            .iter_mut()
+            .zip(name.bytes().filter(|_| name != last))
+            .for_each(|(place, letter)| *place = letter);
         u32::from_be_bytes(letters)
     };
-    sql.hash_shards.map_or_else(|| Shards(sql.shards.iter().map(end).collect()), Shards::even)
+    let range = |own: &ShardRange| point(&own.from, "A", 0)..=point(&own.to, "Z", u8::MAX);
+    sql.hash_shards.map_or_else(|| sql.shards.iter().map(range).collect(), even_shards)
 }
 
-/// Returns whether a design's tables have a global index, or copy each other's data.
+/// Returns whether a text has some words in a row, in any letter case.
+pub fn has_words(text: &str, wanted: &[&str]) -> bool {
+    let words = text
+        .split(|letter: char| letter.is_whitespace() || ";,()".contains(letter))
+        .filter(|word| !word.is_empty());
+    let words = Vec::from_iter(words.map(|word| word.trim_start_matches('-')));
+    words
+        .windows(wanted.len())
+        .any(|own| own.iter().zip(wanted).all(|(own, wanted)| own.eq_ignore_ascii_case(wanted)))
+}
+
+/// Returns whether a design's tables may have a global index, or copy each other's data. It needs no SQL engine.
 pub fn has_copies(design: &Design) -> bool {
-    stores_of(design).iter().any(|store| crate::database::has_words(&store.tables, &["GLOBAL", "INDEX"]))
-        || has_copied_data(design)
-}
-
-pub(crate) fn has_copied_data(design: &Design) -> bool {
-    declared(&stores_of(design)).is_ok_and(|declared| declared.schema.tables.iter().any(Table::has_copy))
-}
-
-/// Returns whether a plan can need several shards of a store at once, which only a query proxy can ask.
-pub fn needs_proxy(data: &Data, plan: &Plan, part: usize) -> bool {
-    let is_one =
-        |route: &Route| route.reach == Reach::One || route.reach == Reach::Reference && !plan.writes();
-    let mut routes = plan.statements.iter().flat_map(|statement| &statement.routes);
-    routes.any(|route| data.table(route.steps[0].table).part == part && (!is_one(route) || plan.is_atomic))
-}
-
-/// Returns the rows that a run simulates for some tables.
-pub fn simulated(declared: Declared) -> Data {
-    let scale = Scale::to_fit(&declared.schema, ROWS_MAX);
-    Data::new(declared.schema, scale)
-}
-
-/// Builds the catalog of a design of a valid scenario, or `None` if it has no tables. Its keys begin at `first_key`.
-pub fn catalog(design: &Design, scenario: &Scenario, first_key: u32) -> Option<Catalog> {
-    let (stores, workload) = (stores_of(design), &scenario.workload);
-    stores.iter().find(|store| !store.tables.is_empty())?;
-    let data = simulated(declared(&stores).expect("the tables are valid"));
-    let plan = |(name, request): (&String, &RequestSection)| -> Option<Plan> {
-        let texts = Some(statements_of(&stores, name, request)).filter(|texts| !texts.is_empty())?;
-        Some(plan_request(&data, &texts).expect("the statements are valid"))
+    let has = |store: &StoreTables| {
+        [["GLOBAL", "INDEX"], ["copy", "of"], ["MATERIALIZED", "VIEW"]]
+            .iter()
+            .any(|words| has_words(&store.source.tables, words))
     };
-    let scripted = scenario.script.iter().flat_map(Script::statements).map(|(_, text)| {
-        let texts = scripted_statements(&stores, workload, text);
-        Some(plan_literally(&data, &texts).expect("the statements are valid"))
-    });
-    let (mut plans, mut deferred) =
-        (Vec::from_iter(workload.requests.iter().map(plan).chain(scripted)), Vec::new());
-    let is_deferred = |source, holder| workers_copy(design, workload, data.table(source), data.table(holder));
-    plans.iter_mut().flatten().for_each(|plan| plan.defer(&data, is_deferred, &mut deferred));
-    let mut catalog = Catalog::new(data, plans, deferred, first_key);
-    catalog.requests = workload.requests.keys().cloned().collect();
-    let is_written_later = |table: &Table| {
-        let kind = kind_of(design, workload, table).and_then(|kind| design.kinds(workload).nth(kind));
-        kind.is_some_and(|kind| design.is_written_later(kind))
-            || (0..design.parts.len())
-                .any(|cache| design.behind(cache).is_some_and(|wire| wire.to == table.part))
-    };
-    catalog.checks_existence = !catalog.data.schema.tables.iter().any(is_written_later);
-    Some(catalog)
+    stores_of(design).iter().any(has)
 }
 
 /// Returns whether workers that are wired like this write the index entries and copies in the wire's store.
 pub fn is_for_copies(wire: &Wire) -> bool {
     wire.meaning == Meaning::Derives && wire.fan_out.is_none() && wire.into.is_none()
-}
-
-/// Returns whether workers hear of the writes to a source table, and write its copies in another table or, if the
-/// two are the same, its global indexes.
-pub fn workers_copy(design: &Design, workload: &WorkloadSection, source: &Table, holder: &Table) -> bool {
-    let kind = || kind_of(design, workload, source).and_then(|kind| design.kinds(workload).nth(kind));
-    design.wires_to(holder.part).filter(|wire| is_for_copies(wire)).any(|wire| {
-        kind().is_some_and(|kind| {
-            design.carries(wire, kind)
-                && design
-                    .written_from_parts(design.parts_of(Kind::Users), kind, |_| true)
-                    .contains(&wire.from)
-        })
-    })
-}
-
-/// Returns the kind of data, by its index in the design, whose wires carry a table's rows: one whose source of truth
-/// is the table's store, and if possible that of the same name.
-pub fn kind_of(design: &Design, workload: &WorkloadSection, table: &Table) -> Option<usize> {
-    let own =
-        design.kinds(workload).enumerate().filter(|(_, kind)| design.record_of(kind) == Some(table.part));
-    own.min_by_key(|(_, kind)| !kind.eq_ignore_ascii_case(&table.name)).map(|(index, _)| index)
 }

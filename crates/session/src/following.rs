@@ -129,14 +129,9 @@ impl Key {
         };
         let has_hot_key = scenario.faults.iter().any(|one| matches!(one.fault, FaultSpec::HotKey { .. }));
         let writes_per_s = scenario.workload.rate_per_s * (1.0 - scenario.workload.reads);
-        let candidates = match keys.catalog().map(|catalog| catalog.keys()).filter(|rows| !rows.is_empty()) {
-            Some(rows) => rows.start..rows.start + 1,
-            None if has_hot_key => 0..1,
-            None => {
-                let first = ((writes_per_s / WRITES_PER_RANK) as u32).min(keys.drawn() as u32 / 2);
-                first..(first + CANDIDATES).min(keys.drawn() as u32)
-            }
-        };
+        let first = ((writes_per_s / WRITES_PER_RANK) as u32).min(keys.drawn() as u32 / 2);
+        let candidates =
+            if has_hot_key { 0..1 } else { first..(first + CANDIDATES).min(keys.drawn() as u32) };
         let merit = |key: &KeyId| {
             let of_run = |run: &ClusterRun| -> usize {
                 let stores = run.blueprint().replicated_stores().into_iter();
@@ -335,12 +330,8 @@ fn value_of(run: &ClusterRun, key: KeyId, holdings: &[&Holding]) -> Option<Strin
         let counts = holdings.iter().filter_map(|holding| holding.value.number);
         return Some(counts.map(i64::from).sum::<i64>().to_string());
     }
-    let is_of_table = blueprint.traffic.keys.catalog().is_some_and(|catalog| catalog.keys().contains(&key));
-    let one = |holding: &&Holding| match (holding.value.number, holding.value.write.0) {
-        (None, _) => text!("follow.deleted").to_string(),
-        (_, 0) if is_of_table => text!("follow.initial").to_string(),
-        (_, write) if is_of_table => format!("#{write}"),
-        (Some(number), _) => number.to_string(),
+    let one = |holding: &&Holding| {
+        holding.value.number.map_or_else(|| text!("follow.deleted").to_string(), |number| number.to_string())
     };
     let mut values = Vec::from_iter(holdings.iter().map(one));
     values.dedup();

@@ -29,6 +29,9 @@ impl Rules {
                 Some(0) => Rules::Kept,
                 Some(count) => Rules::Broken(count),
             }),
+            Promise::StoresAgree if is_over => {
+                run.wrong_copies().filter(|count| *count > 0).map(Rules::Broken)
+            }
             _ => None,
         };
         scenario.checks.promised().filter_map(state).max()

@@ -4,13 +4,11 @@ use super::answers::milliseconds;
 use super::explanation::part_title;
 use super::frame::ClusterLayout;
 use super::tracing::Example;
-use faultline_board::tables::with_rows::sentences_of;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_measure::cause;
 use faultline_measure::written::decimals;
-use faultline_query::explanation::explain;
-use faultline_query::trial::Cost;
+use faultline_query::explanation::sentences;
 use faultline_scenario::kind::Kind;
 use faultline_texts::text;
 use faultline_trace::{Activity, Request, Span, Trace, Waiting};
@@ -136,15 +134,9 @@ impl Traced<'_> {
     /// Returns the name of a request that consists of statements, and sentences on its plan.
     fn plan(&self) -> Option<(&str, Vec<String>)> {
         let index = usize::from(self.trace.request.plan?);
-        if let Some(database) = self.run.database() {
-            let (name, _) = database.source().requests.get(index).filter(|(name, _)| !name.is_empty())?;
-            let has_shards = self.run.blueprint().design.databases().any(|(_, sql)| sql.shard_count() > 1);
-            return Some((name, sentences_of(database, &database.plan(index).ok()?, has_shards)));
-        }
-        let catalog = self.run.catalog()?;
-        let (_, name, plan) = catalog.named_plans().find(|(own, ..)| *own == index)?;
-        let explained = |statement| explain(&catalog.data, statement, Cost::default()).sentences;
-        Some((name, plan.statements.iter().flat_map(explained).collect()))
+        let database = self.run.database()?;
+        let (name, _) = database.source().requests.get(index).filter(|(name, _)| !name.is_empty())?;
+        Some((name, sentences(database, &database.plan(index).ok()?)))
     }
 
     pub fn error(&self) -> Option<&'static str> {

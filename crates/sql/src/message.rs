@@ -37,10 +37,6 @@ pub struct Row {
 }
 
 impl Row {
-    pub(crate) fn of_selected(SelectedRow { key, value, number, bytes }: SelectedRow) -> Row {
-        Row { key, count: 0, bytes, value, number }
-    }
-
     pub(crate) fn selected(&self) -> SelectedRow {
         SelectedRow { key: self.key, value: self.value, number: self.number, bytes: self.bytes }
     }

@@ -5,7 +5,6 @@
 
 use faultline_engine::NodeId;
 use faultline_engine::order::places_by;
-use faultline_tables::data::Placement;
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use std::ops::RangeInclusive;
@@ -20,13 +19,6 @@ pub enum Sharding {
 }
 
 impl Sharding {
-    pub(crate) fn point_of(self, placement: Placement) -> u32 {
-        match self {
-            Sharding::ByName => placement.range_point(),
-            Sharding::ByHash => placement.hash_point(),
-        }
-    }
-
     #[inline]
     pub fn point(self, keys: &KeySpace, key: KeyId) -> u32 {
         match self {

@@ -1,16 +1,11 @@
-//! Tables, their rows, and the plans by which nodes answer statements about them.
+//! A design's tables, as runs, observers and editors see them. This crate has no parser and no evaluator.
 //!
-//! A [`schema`] declares tables, keys and sizes. A row's columns are functions of its number ([`data`]), so a
-//! node stores only what was written to it. A [`plan`] says which shards a statement asks and which index each of
-//! them reads. An [`execution`] binds a plan's parameters and finds the rows, and [`result`] merges them. The
-//! [`catalog`] has the rows and plans of one design, which every node holds like prepared statements.
-//!
-//! The crate `query` parses SQL and makes the plans. This one has no texts, so that protocols can use it.
+//! A [`database`] is made from the texts of all stores and requests of one design. It has the rows that a run begins
+//! with, and the statements of each [`request`]. Its [`schema`] lists the tables with their keys, sizes and copies. An
+//! [`outline`] says what one statement asks for, and a [`trial`] what it costs on the initial rows.
 
-pub mod catalog;
-pub mod data;
-pub mod execution;
-pub mod plan;
-pub mod result;
+pub mod database;
+pub mod outline;
+pub mod request;
 pub mod schema;
-pub mod writes;
+pub mod trial;

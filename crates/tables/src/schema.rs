@@ -1,5 +1,7 @@
 //! The declared tables of a design, with their keys, indexes and sizes.
 
+use faultline_rows::splitter::Syntax;
+
 /// The tables of all stores of a design.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Schema {
@@ -25,11 +27,20 @@ pub struct Table {
     pub store: Store,
     /// The store's index among the design's parts.
     pub part: usize,
+    pub syntax: Syntax,
+    /// The index of the kind of data whose wires carry its rows. `None` if no wire leads to its store.
+    pub kind: Option<usize>,
+    /// The declared number of rows, and the number that a run begins with.
     pub rows: u64,
+    pub simulated_rows: u64,
+    /// The size of one copy of the declared rows and their index entries.
+    pub bytes: f64,
+    /// Whether it holds the entries of a global index.
+    pub is_index: bool,
     pub columns: Vec<Column>,
     /// Column indexes. On a ring, the partition key followed by the clustering columns. Can be empty in SQL.
     pub primary_key: Vec<usize>,
-    /// The columns that place a row: the shard key, or a ring's partition key. Empty if the row's number does.
+    /// The columns that place a row: the shard key, or a ring's partition key. Empty for a reference table, and without a primary key.
     pub shard_key: Vec<usize>,
     /// Whether every shard has a copy of the table.
     pub is_reference: bool,
@@ -38,15 +49,12 @@ pub struct Table {
     pub copy_of: Option<usize>,
 }
 
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Column {
     pub name: String,
     /// The type as declared, such as `VARCHAR(40)`.
     pub type_name: String,
-    pub kind: ColumnKind,
-    /// The size of a typical value.
-    pub bytes: u32,
-    /// The number of distinct values. They run from [`Column::least`].
+    /// The number of distinct values.
     pub values: u64,
     /// Whether a comment gave the number of values, instead of a default.
     pub is_sized: bool,
@@ -58,17 +66,7 @@ pub struct Column {
     pub copy: Option<CopiedColumn>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ColumnKind {
-    Number,
-    /// `BOOLEAN`, or MySQL's `TINYINT(1)`.
-    Flag,
-    Text,
-    /// A CQL counter.
-    Counter,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct ColumnId {
     pub table: usize,
     pub column: usize,
@@ -91,24 +89,24 @@ pub struct Index {
     pub is_global: bool,
 }
 
-/// Bytes that a store adds to each row or index entry, for its header and version.
-const ENTRY_BYTES: u32 = 24;
-
 impl Schema {
     /// Finds a table by name, in any letter case.
     pub fn find(&self, name: &str) -> Option<usize> {
         self.tables.iter().position(|table| table.name.eq_ignore_ascii_case(name))
     }
 
+    /// Returns the declared tables with their places, without those of global indexes.
+    pub fn declared(&self) -> impl Iterator<Item = (usize, &Table)> {
+        self.tables.iter().enumerate().filter(|(_, table)| !table.is_index)
+    }
+
+    /// Returns whether another table has a copy of a table's rows or columns.
+    pub fn is_copied(&self, table: usize) -> bool {
+        self.tables.iter().any(|holder| holder.sources().any(|source| source == table))
+    }
+
     pub fn column(&self, id: ColumnId) -> &Column {
         &self.tables[id.table].columns[id.column]
-    }
-}
-
-impl Column {
-    /// Returns the first value: 0 for a flag, and otherwise 1.
-    pub fn least(&self) -> i64 {
-        i64::from(self.kind != ColumnKind::Flag || self.values != 2)
     }
 }
 
@@ -118,35 +116,30 @@ impl Table {
         self.columns.iter().position(|column| column.name.eq_ignore_ascii_case(name))
     }
 
-    pub fn bytes_of(&self, columns: impl Iterator<Item = usize>) -> u32 {
-        columns.map(|column| self.columns[column].bytes).sum()
-    }
-
     /// Returns whether the table, or one of its columns, is a copy.
     pub fn has_copy(&self) -> bool {
-        self.copy_of.is_some() || self.columns.iter().any(|column| column.copy.is_some())
+        self.sources().next().is_some()
     }
 
-    pub fn row_bytes(&self) -> u32 {
-        ENTRY_BYTES + self.bytes_of(0..self.columns.len())
-    }
-
-    /// Returns the size of one entry of an index, which also holds the row's primary key.
-    pub fn entry_bytes(&self, index: &Index) -> u32 {
-        let key = self.primary_key.iter().filter(|column| !index.columns.contains(column));
-        ENTRY_BYTES + self.bytes_of(index.columns.iter().chain(key).copied())
-    }
-
-    /// Returns the size of one copy of the table and its indexes, in bytes.
-    pub fn stored_bytes(&self) -> f64 {
-        let entries: u32 = self.indexes.iter().map(|index| self.entry_bytes(index)).sum();
-        self.rows as f64 * f64::from(self.row_bytes() + entries)
+    /// Returns the tables whose rows or columns it copies.
+    pub fn sources(&self) -> impl Iterator<Item = usize> {
+        self.copy_of.into_iter().chain(self.columns.iter().filter_map(|own| Some(own.copy?.of.table)))
     }
 
     /// Returns whether no two rows have the same value in a column.
     pub fn is_unique(&self, column: usize) -> bool {
         self.primary_key == [column]
             || self.indexes.iter().any(|index| index.is_unique && index.columns == [column])
+    }
+
+    pub fn names(&self, columns: &[usize]) -> Vec<String> {
+        columns.iter().map(|column| self.columns[*column].name.clone()).collect()
+    }
+
+    /// Returns the columns of the primary key, if there is one, and then those of each unique index.
+    pub fn unique_keys(&self) -> impl Iterator<Item = &Vec<usize>> {
+        let unique = self.indexes.iter().filter(|index| index.is_unique).map(|index| &index.columns);
+        [&self.primary_key].into_iter().chain(unique).filter(|key| !key.is_empty())
     }
 
     /// Returns the clustering columns of a table on a ring.

@@ -185,7 +185,7 @@ impl Recorder {
                 invoked,
                 completed: now,
                 outcome,
-                plan: faultline_workload::statements::plan_of(done),
+                plan: done.named_request(),
             });
         }
     }

@@ -131,7 +131,7 @@ impl Manager {
             if cell != Cell::default() {
                 versions.load(key, cell);
             }
-            if cell.content.number.is_some() || is_initial_row(&keys, key, cell) {
+            if cell.content.number.is_some() {
                 index.insert(keys.rank(key));
             }
         }
@@ -374,7 +374,7 @@ impl Manager {
             self.versions.take_uncommitted(key);
             let latest = self.versions.latest(key);
             let is_marked = || self.delete_marked.contains(&(latest.committed, key));
-            if !latest.exists() && !is_marked() && !is_initial_row(&self.keys, key, latest.cell) {
+            if !latest.exists() && !is_marked() {
                 self.remove_record(self.keys.rank(key));
             }
         }
@@ -486,9 +486,4 @@ impl Manager {
         };
         backwards.min_by_key(weight).expect("a cycle has members")
     }
-}
-
-/// Returns whether a key is a row of a declared table that was never written. It exists, although it has no value.
-fn is_initial_row(keys: &KeySpace, key: KeyId, cell: Cell) -> bool {
-    cell.content.version == 0 && keys.catalog().is_some_and(|catalog| catalog.keys().contains(&key))
 }

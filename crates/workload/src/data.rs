@@ -4,10 +4,10 @@
 //! clients request the same keys at the same times whether or not kinds are defined.
 
 use super::operation::KeyId;
+use super::row_ids::RowIds;
 use super::sums::{SumTable, subject_of};
 use faultline_engine::random::mix;
-use faultline_tables::catalog::Catalog;
-use std::sync::Arc;
+use std::rc::Rc;
 
 /// Maps each key to its kind of data.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -19,8 +19,8 @@ pub struct Kinds {
     /// The tables of aggregated counts. Each of their rows has the same kind of data as the key that it
     /// counts.
     sums: Vec<SumTable>,
-    /// The design's tables, and the kind of data of each. It decides which wires carry the table's rows.
-    tables: Option<(Arc<Catalog>, Vec<usize>)>,
+    /// The design's tables, each of which has a kind of data.
+    tables: Option<Rc<RowIds>>,
 }
 
 /// Hash salt that makes a key's kind independent of its name's first letter, which also comes from a hash of
@@ -55,9 +55,8 @@ impl Kinds {
         Kinds { sums: sums.to_vec(), ..self }
     }
 
-    /// Adds a design's tables, with the kind of data of each.
-    pub fn with_tables(self, catalog: &Arc<Catalog>, kinds: Vec<usize>) -> Kinds {
-        Kinds { tables: Some((Arc::clone(catalog), kinds)), ..self }
+    pub fn with_tables(self, keys: &super::keys::KeySpace) -> Kinds {
+        Kinds { tables: keys.row_ids.clone(), ..self }
     }
 
     /// Takes the tables of another mapping.
@@ -66,8 +65,8 @@ impl Kinds {
     }
 
     #[inline]
-    pub fn catalog(&self) -> Option<&Catalog> {
-        self.tables.as_ref().map(|(catalog, _)| &**catalog)
+    pub fn tables(&self) -> Option<&RowIds> {
+        self.tables.as_deref()
     }
 
     /// Returns the key whose events this row of aggregated counts is about, or `None` for an ordinary row.
@@ -91,10 +90,17 @@ impl Kinds {
         if let Some(kind) = key.checked_sub(*first).and_then(|index| kinds.get(index as usize)) {
             return *kind;
         }
-        if let Some((catalog, kinds)) = &self.tables
-            && let Some((segment, _)) = catalog.row_of(key)
+        if let Some(tables) = &self.tables
+            && let Some(table) = tables.table_of(key)
         {
-            return kinds[segment.table].min(self.ends.len());
+            return tables
+                .database
+                .schema()
+                .tables
+                .get(table)
+                .and_then(|own| own.kind)
+                .unwrap_or(0)
+                .min(self.ends.len());
         }
         let hash = (mix(u64::from(key) ^ SALT) >> 32) as u32;
         self.ends.partition_point(|end| *end <= hash)

@@ -11,12 +11,10 @@ use super::operation::{KeyId, OperationId, OperationKind, Request};
 use super::program::Draw;
 use super::recorded::Recording;
 use super::shape::Shape;
-use super::statements::{Expansion, expand};
-use super::steps::RequestKinds;
+use super::steps::{RequestKinds, Steps};
 use super::zipf::Zipf;
 use faultline_engine::random::mix;
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
-use faultline_tables::execution::Seed;
 use std::ops::Range;
 use std::rc::Rc;
 
@@ -201,7 +199,7 @@ impl Generator {
     }
 
     /// Like [`next_steps`](Self::next_steps), with the request's index among the named ones.
-    pub(crate) fn next_named(&mut self, id: OperationId, hot_share: f64) -> Option<(u8, Expansion)> {
+    pub(crate) fn next_named(&mut self, id: OperationId, hot_share: f64) -> Option<(u8, Steps)> {
         let traffic = Rc::clone(&self.traffic);
         let Source::Generated(generated) = &traffic.source else { return None };
         let requests = generated.requests.as_ref()?;
@@ -217,13 +215,7 @@ impl Generator {
             .database()
             .and_then(|own| own.invoke(number.into(), seed(), serial, is_hot || is_contended))
         {
-            return Some((number, Expansion::of(crate::sql_request::steps_of(invocation, id))));
-        }
-        if let Some(catalog) =
-            traffic.keys.catalog().filter(|catalog| catalog.plans[usize::from(number)].is_some())
-        {
-            let seed = Seed::new(seed(), is_hot || is_contended);
-            return Some((number, expand(catalog, number.into(), seed, id)));
+            return Some((number, crate::sql_request::steps_of(invocation, id, traffic.keys.row_ids()?)));
         }
         let key = &mut |stream: &mut Stream| generated.popularity.sample(stream) - 1;
         let program =
@@ -233,7 +225,7 @@ impl Generator {
         if !traffic.sizes.is_empty() {
             steps.0 = steps.0.iter().map(|step| traffic.sized(*step)).collect();
         }
-        Some((number, Expansion::of(steps)))
+        Some((number, steps))
     }
 
     /// Samples a key and a write payload size in bytes. Also returns whether a hot-key fault chose the key.
@@ -283,10 +275,6 @@ impl Generator {
 
     pub fn keys(&self) -> &KeySpace {
         &self.traffic.keys
-    }
-
-    pub(crate) fn clients(&self) -> usize {
-        self.traffic.clients as usize
     }
 
     pub fn client(&self) -> u32 {

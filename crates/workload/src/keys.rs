@@ -3,17 +3,16 @@
 use super::operation::KeyId;
 use super::row_ids::RowIds;
 use super::sums::{SumTable, subject_of};
+use super::table_keys::KEYS_PER_TABLE;
+use faultline_cells::fragment::{TOKEN_RANGES, token_range};
 use faultline_engine::order::places_by;
-use faultline_engine::random::mix;
-use faultline_rows::database::Database;
-use faultline_tables::catalog::Catalog;
+use faultline_engine::random::{bytes_hash, mix};
+use faultline_tables::database::Database;
 use std::iter::repeat_n;
 use std::ops::Range;
 use std::rc::Rc;
-use std::sync::Arc;
 
-/// Number of leading token bits that select one of the equal token ranges in which a ring keeps CQL partitions.
-const TOKEN_RANGE_BITS: u32 = 10;
+const TOKEN_RANGE_BITS: u32 = TOKEN_RANGES.ilog2();
 
 /// All keys of a run, shared by everything in it.
 ///
@@ -25,10 +24,12 @@ pub struct KeySpace {
     names: Names,
     /// The names of the script-only keys, which follow the traffic's keys.
     scripted: Rc<[String]>,
-    /// The design's tables, whose keys follow the scripted keys.
-    catalog: Option<Arc<Catalog>>,
+    /// The [keys of the design's tables](crate::table_keys), which follow the scripted keys.
+    table_keys: Range<KeyId>,
+    /// The part of the store that has this copy of the key space.
+    store: usize,
     /// The keys of the rows that SQL statements read and write. They follow all others, and `len` leaves them out.
-    row_ids: Option<Rc<RowIds>>,
+    pub(crate) row_ids: Option<Rc<RowIds>>,
     /// The tables of aggregated sums, whose keys follow those of the tables.
     sums: Rc<[SumTable]>,
     /// The number of keys, after all others, that hold a ring's CQL partitions and its schema.
@@ -107,21 +108,21 @@ impl KeySpace {
         KeySpace { sums: sums.into(), prefixes, tokens, order, ranks, ..self.clone() }
     }
 
-    /// Returns this key space extended by the rows of a design's tables.
-    pub fn with_catalog(&self, catalog: &Arc<Catalog>) -> KeySpace {
+    /// Returns this key space extended by the keys of a design's tables.
+    pub fn with_tables(&self, count: usize) -> KeySpace {
         let (mut prefixes, mut tokens) = (self.prefixes.to_vec(), self.tokens.to_vec());
-        for placement in catalog.placements() {
-            prefixes.push(placement.prefix);
-            tokens.push(placement.token);
-        }
+        let table_keys = self.len() as KeyId..self.len() as KeyId + count.max(1) as u32 * KEYS_PER_TABLE;
+        prefixes.extend(table_keys.clone().map(|key| prefix_of(generated_name(key, &mut [0; _]))));
+        tokens.extend(table_keys.clone().map(|key| mix(key.into()) as i64));
         let (order, ranks) = ranked(&prefixes);
         let (prefixes, tokens, order, ranks) = (prefixes.into(), tokens.into(), order.into(), ranks.into());
-        KeySpace { catalog: Some(Arc::clone(catalog)), prefixes, tokens, order, ranks, ..self.clone() }
+        KeySpace { table_keys, prefixes, tokens, order, ranks, ..self.clone() }
     }
 
     /// Returns this key space with keys for the rows of a database. Add them after all others.
-    pub fn with_database(&self, database: Rc<dyn Database>) -> KeySpace {
-        KeySpace { row_ids: Some(Rc::new(RowIds::new(database, self.len() as KeyId))), ..self.clone() }
+    pub fn with_database(&self, database: Rc<dyn Database>, is_captured: bool) -> KeySpace {
+        let ids = RowIds::new(database, self.table_keys.clone(), self.token_range_keys(), is_captured);
+        KeySpace { row_ids: Some(Rc::new(ids)), ..self.clone() }
     }
 
     #[inline]
@@ -139,10 +140,39 @@ impl KeySpace {
         self.row_ids().map_or(0, |ids| ids.range().len())
     }
 
-    /// Returns the keyspace ID of a database's row.
     #[cold]
+    fn mark_of(&self, row: KeyId) -> faultline_rows::key::Key {
+        self.row_ids().and_then(|ids| ids.mark(row)).expect("the key is known")
+    }
+
+    /// Returns the keyspace ID of a database's row.
     fn point_of_row(&self, key: KeyId) -> u32 {
-        self.row_ids().and_then(|ids| ids.mark(key)).expect("the key is known").marked().1
+        self.mark_of(key).marked().1
+    }
+
+    /// Returns the key under which a ring keeps a row: that of its token range, if it is the row of a table.
+    #[inline]
+    pub fn stored_key(&self, key: KeyId) -> KeyId {
+        if (key as usize) < self.len() {
+            key
+        } else {
+            self.key_of_token(i64::from(self.point_of_row(key) as i32) << 32)
+        }
+    }
+
+    /// Returns this key space for the nodes of one store.
+    pub fn of_store(&self, part: usize) -> KeySpace {
+        KeySpace { store: part, ..self.clone() }
+    }
+
+    /// Returns the schema and the rows with which a shard of this store begins, if it has tables.
+    pub fn initial_rows(&self, range: std::ops::RangeInclusive<u32>) -> Option<faultline_rows::store::Store> {
+        self.database()?.initial(self.store, range)
+    }
+
+    /// Returns the cells with which this ring begins, in the order of the [token range keys](Self::token_range_keys).
+    pub fn initial_cells(&self) -> Option<Rc<[Rc<faultline_cells::fragment::Fragment>]>> {
+        self.database()?.initial_cells(self.store)
     }
 
     /// Returns this key space extended by the keys that a ring needs for CQL statements: one for each token range,
@@ -171,7 +201,7 @@ impl KeySpace {
 
     /// Returns the key that holds the CQL partitions with this token.
     pub fn key_of_token(&self, token: i64) -> KeyId {
-        self.token_range_keys().start + ((token ^ i64::MIN) as u64 >> (64 - TOKEN_RANGE_BITS)) as KeyId
+        self.token_range_keys().start + token_range(token) as KeyId
     }
 
     /// Returns the key that holds the schema of a ring's CQL tables.
@@ -180,17 +210,8 @@ impl KeySpace {
     }
 
     #[inline]
-    pub fn catalog(&self) -> Option<&Catalog> {
-        self.catalog.as_deref()
-    }
-
-    pub fn shared_catalog(&self) -> Option<Arc<Catalog>> {
-        self.catalog.clone()
-    }
-
-    #[inline]
-    fn is_of_table(&self, key: KeyId) -> bool {
-        self.catalog().is_some_and(|catalog| catalog.keys().contains(&key))
+    pub fn is_of_table(&self, key: KeyId) -> bool {
+        self.table_keys.contains(&key)
     }
 
     /// Returns the tables of aggregated counts in this key space.
@@ -230,7 +251,8 @@ impl KeySpace {
         KeySpace {
             names,
             scripted: scripted.into(),
-            catalog: None,
+            table_keys: 0..0,
+            store: 0,
             row_ids: None,
             sums: Rc::default(),
             token_range_keys: 0,
@@ -268,7 +290,7 @@ impl KeySpace {
     /// Returns the number of keys that generated traffic samples from, which excludes script-only keys, the
     /// rows of tables, and aggregated counts.
     pub fn drawn(&self) -> usize {
-        self.subjects() - self.scripted.len() - self.catalog().map_or(0, |catalog| catalog.keys().len())
+        self.subjects() - self.scripted.len() - self.table_keys.len()
     }
 
     pub fn name(&self, key: KeyId) -> String {
@@ -283,8 +305,11 @@ impl KeySpace {
         if let Some(subject) = subject_of(&self.sums, key) {
             return format!("{}/sums", self.name(subject));
         }
-        if let Some(name) = self.catalog().and_then(|catalog| catalog.name(key)) {
-            return name;
+        if self.is_of_table(key) {
+            let table = self
+                .row_ids()
+                .and_then(|ids| Some(ids.database.schema().tables[ids.table_of(key)?].name.clone()));
+            return table.unwrap_or_default();
         }
         match (key as usize).checked_sub(self.drawn()) {
             Some(index) => self.scripted[index].clone(),
@@ -332,7 +357,9 @@ impl KeySpace {
     /// Returns a hash of the row's own key, ignoring any shard key, for placement in caches.
     #[inline]
     pub fn row_point(&self, key: KeyId) -> u32 {
-        if self.shard_values.is_empty() && !self.is_of_table(key) {
+        if key as usize >= self.len() {
+            return bytes_hash(self.mark_of(key).bytes()) as u32;
+        } else if self.shard_values.is_empty() {
             return self.hash_point(key);
         }
         (mix(subject_of(&self.sums, key).unwrap_or(key).into()) >> 32) as u32
@@ -341,7 +368,9 @@ impl KeySpace {
     /// Returns the key's token on a consistent-hashing ring.
     #[inline]
     pub fn token(&self, key: KeyId) -> i64 {
-        self.tokens[key as usize]
+        self.tokens.get(key as usize).copied().unwrap_or_else(|| {
+            i64::from(self.point_of_row(key) as i32) << 32 | i64::MAX >> (TOKEN_RANGE_BITS - 1)
+        })
     }
 
     /// Returns all keys sorted by name.

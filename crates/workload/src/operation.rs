@@ -233,7 +233,6 @@ pub struct Request {
     /// - Fenced write: the fencing token.
     /// - Event for workers to aggregate: the event time, in nanoseconds.
     /// - `Prepare`: the deciding shard and its epoch.
-    /// - Write of a table's row: the number of local indexes that change (`statements/calls.rs`).
     pub after: u64,
     /// The write's unique id (the client's operation id), or the packed count that a counting service writes
     /// or adds.
@@ -256,6 +255,12 @@ impl Request {
         let kind = if content.number.is_some() { OperationKind::Write } else { OperationKind::Delete };
         let operand = content.number.map_or(Operand::None, Operand::Set);
         Request { value: content.value, operand, ..Request::point(id, kind, key, bytes) }
+    }
+
+    /// Returns the key that chooses the node to ask.
+    #[inline]
+    pub fn routing_key(&self) -> KeyId {
+        if matches!(self.kind, OperationKind::Query | OperationKind::Execute) { self.end } else { self.key }
     }
 
     /// Returns whether the request is a poison message that consumers cannot process.
@@ -322,9 +327,6 @@ impl Request {
     /// row stores its highest token in place of its write count.
     #[inline]
     pub fn rejection_at(&self, row: &Cell) -> Option<Cause> {
-        if row.content.version == 0 && crate::statements::is_of_table_row(self) {
-            return None;
-        }
         let is_fenced_off = self.precondition == Precondition::Fenced && self.after < row.count.into();
         is_fenced_off.then_some(Cause::StaleToken).or_else(|| self.rejection(row.content.number))
     }

@@ -97,7 +97,7 @@ pub struct Program {
     /// Index of the first instruction of each adjacent pair that locks its two rows in key order.
     pub sorted_pairs: Vec<usize>,
     /// The SQL statements that stand in place of instructions.
-    pub sql: Option<faultline_rows::request::Invocation>,
+    pub sql: Option<faultline_tables::request::Invocation>,
 }
 
 /// The keys of each kind of data, in the order of their popularity.

@@ -353,7 +353,7 @@ impl Route {
     /// Avoids an endpoint that refused a connection, and picks another for the request. Returns `None` if
     /// only avoided endpoints remain.
     pub fn instead_of(&mut self, refused: u16, request: &Request, now: SimTime) -> Option<u16> {
-        self.other_than(refused, (request.key, request.needs_primary()), now)
+        self.other_than(refused, (request.routing_key(), request.needs_primary()), now)
     }
 
     /// Avoids an endpoint that refused a connection, and picks another for a read or write of `key`. Returns

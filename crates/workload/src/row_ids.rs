@@ -4,9 +4,10 @@
 //! what other copies have done. It is therefore only a name: it must not decide anything, nor enter the trace hash.
 
 use crate::operation::KeyId;
-use faultline_rows::database::Database;
+use crate::payloads::Payloads;
 use faultline_rows::key::Key;
 use faultline_rows::value::Row;
+use faultline_tables::database::Database;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -17,6 +18,12 @@ pub const ROWS_MAX: u32 = 1 << 19;
 
 pub struct RowIds {
     pub database: Rc<dyn Database>,
+    /// The [keys of the tables](crate::table_keys), and that of a ring's first token range.
+    pub table_keys: Range<KeyId>,
+    pub(crate) first_token_range: KeyId,
+    pub payloads: Payloads,
+    /// Whether a connector reads the binlog of a database.
+    pub is_captured: bool,
     first: KeyId,
     ids: RefCell<BTreeMap<Key, KeyId>>,
     /// Each row's mark key, and its first written version, which has the values for its name.
@@ -24,8 +31,23 @@ pub struct RowIds {
 }
 
 impl RowIds {
-    pub fn new(database: Rc<dyn Database>, first: KeyId) -> RowIds {
-        RowIds { database, first, ids: RefCell::default(), rows: RefCell::default() }
+    pub(crate) fn new(
+        database: Rc<dyn Database>,
+        table_keys: Range<KeyId>,
+        token_ranges: Range<KeyId>,
+        is_captured: bool,
+    ) -> RowIds {
+        let (payloads, ids, rows) = Default::default();
+        RowIds {
+            database,
+            table_keys,
+            first_token_range: token_ranges.start,
+            payloads,
+            is_captured,
+            first: token_ranges.end,
+            ids,
+            rows,
+        }
     }
 
     pub fn range(&self) -> Range<KeyId> {
@@ -57,5 +79,17 @@ impl RowIds {
         let rows = self.rows.borrow();
         let (mark, row) = rows.get(id.checked_sub(self.first)? as usize)?;
         Some(self.database.row_name(mark, row.as_ref()))
+    }
+}
+
+impl std::fmt::Debug for RowIds {
+    fn fmt(&self, out: &mut std::fmt::Formatter) -> std::fmt::Result {
+        self.database.fmt(out)
+    }
+}
+
+impl PartialEq for RowIds {
+    fn eq(&self, other: &RowIds) -> bool {
+        std::ptr::eq(self, other)
     }
 }

@@ -2,24 +2,8 @@
 
 use crate::operation::{Request, Response};
 use faultline_rows::answer::Answer;
+pub use faultline_tables::request::Call;
 use std::rc::Rc;
-
-/// What a store runs.
-#[derive(Clone, Debug)]
-pub enum Call {
-    Sql(Rc<faultline_rows::program::Call>),
-    Cql(Rc<faultline_cells::statement::Call>),
-}
-
-impl PartialEq for Call {
-    fn eq(&self, other: &Call) -> bool {
-        match (self, other) {
-            (Call::Sql(one), Call::Sql(other)) => Rc::ptr_eq(one, other),
-            (Call::Cql(one), Call::Cql(other)) => Rc::ptr_eq(one, other),
-            _ => false,
-        }
-    }
-}
 
 /// A statement on its way to a store. The request has its id, its size and its transaction.
 #[derive(Clone, Debug, PartialEq)]

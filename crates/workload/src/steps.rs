@@ -163,7 +163,7 @@ impl Steps {
     }
 
     /// Returns the request's SQL statements, if it consists of such.
-    pub fn sql(&self) -> Option<&faultline_rows::request::Invocation> {
+    pub fn sql(&self) -> Option<&faultline_tables::request::Invocation> {
         self.1.as_ref()?.sql.as_ref()
     }
 

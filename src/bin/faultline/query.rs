@@ -3,16 +3,14 @@
 use super::error::CommandError;
 use super::{input, output};
 use clap::{Args, ValueEnum};
-use faultline_board::tables::with_rows::{cure_titles, explanation_of};
 use faultline_query::cures::cures;
-use faultline_query::explanation::{Explanation, amount, explain};
-use faultline_query::trial::{Shards, mean_costs};
-use faultline_query::{Declared, ErrorKind, QueryError, Skipped, TEXT_BYTES_MAX, plan_request, read_tables};
-use faultline_rows::database::{Database, Source, SourceError};
+use faultline_query::explanation::{Explanation, amount, explain, skipped_sentence};
+use faultline_query::{QueryError, open};
 use faultline_rows::splitter::Syntax;
-use faultline_scenario::database::{has_words, open_source};
-use faultline_tables::data::{Data, Scale};
-use faultline_tables::schema::{Store, Table};
+use faultline_tables::database::{
+    Database, Detail, ErrorKind, Place, Skipped, Source, SourceError, StoreSource, even_shards,
+};
+use faultline_tables::schema::Store;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -20,8 +18,7 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use std::rc::Rc;
 
-/// On a ring or with copies, tables up to this size are generated in full, and their rows are counted exactly.
-const ROWS_MAX: u64 = 200_000;
+const TEXT_BYTES_MAX: usize = 16 << 20;
 pub const SHARDS_MAX: u32 = 256;
 const STATEMENT: &str = "the statement";
 const ONE_AT_A_TIME: &str = "This command explains one statement at a time.";
@@ -62,7 +59,7 @@ pub struct Answer {
     plan: Result<Explanation, QueryError>,
     cures: Vec<String>,
     skipped: Vec<Skipped>,
-    scale: Scale,
+    scale: u64,
 }
 
 pub fn query(options: &QueryOptions) -> Result<ExitCode, CommandError> {
@@ -89,96 +86,59 @@ impl Answer {
         store: StoreKind,
         shards: u32,
     ) -> Result<Answer, CommandError> {
-        let has_copies = |declared: Declared| declared.schema.tables.iter().any(Table::has_copy);
-        if store == StoreKind::Ring || read_tables(tables, Store::HashShards).is_ok_and(has_copies) {
-            return Answer::on_sizes((name, tables), statement, store, shards);
-        }
-        match Answer::on_rows((name, tables), statement, shards) {
-            // Earlier versions read SQL that no server would, and their files have to open. They had no rows.
-            Err(error) if !has_words(tables, &["INSERT", "INTO"]) => {
-                Answer::on_sizes((name, tables), statement, store, shards).map_err(|_| error)
+        let in_statement = |error: QueryError| CommandError::Query { name: STATEMENT.to_string(), error };
+        let source = |syntax: Syntax| {
+            let store = match store {
+                StoreKind::Ring => StoreSource::ring(tables),
+                StoreKind::Sql => StoreSource::alone(
+                    if shards == 1 { Store::Unsharded } else { Store::HashShards },
+                    syntax,
+                    tables,
+                    even_shards(shards),
+                ),
+            };
+            Source {
+                stores: vec![store],
+                requests: vec![(String::new(), vec![statement.to_string()])],
+                detail: Detail::Most,
             }
-            answer => answer,
-        }
-    }
-
-    /// Runs a statement on generated rows. The tables are MySQL's, unless PostgreSQL reads more of them.
-    fn on_rows((name, tables): (&str, &str), statement: &str, shards: u32) -> Result<Answer, CommandError> {
-        let requests = vec![(String::new(), vec![statement.to_string()])];
-        let open = |syntax| {
-            open_source(&Source {
-                is_detailed: true,
-                syntax,
-                tables: tables.to_string(),
-                requests: requests.clone(),
-            })
         };
+        // The tables are MySQL's, unless PostgreSQL reads more of them.
         let distance = |opened: &Result<Rc<dyn Database>, SourceError>| match opened {
             Ok(database) => (0, database.skipped().len()),
-            Err(error) => (if error.place.is_some() { 1 } else { 2 }, usize::MAX - error.line),
-        };
-        let mysql = open(Syntax::MySql);
-        let other = (distance(&mysql) != (0, 0)).then(|| open(Syntax::PostgreSql));
-        let invalid = |name: &str, line: usize, message: String| CommandError::Query {
-            name: name.to_string(),
-            error: QueryError { line, message, kind: ErrorKind::Invalid },
-        };
-        let database =
-            other.filter(|other| distance(other) < distance(&mysql)).unwrap_or(mysql).map_err(|error| {
-                invalid(if error.place.is_some() { STATEMENT } else { name }, error.line, error.message)
-            })?;
-        if database.steps(0).is_some_and(|steps| steps.len() > 1) {
-            return Err(invalid(STATEMENT, 1, ONE_AT_A_TIME.to_string()));
-        }
-        let ends = Shards::even(shards).0;
-        let starts = [0].into_iter().chain(ends.iter().map(|end| end.saturating_add(1)));
-        let ranges = Vec::from_iter(starts.zip(&ends).map(|(start, end)| start..=*end));
-        let trial = database.trial(0, &ranges).map_err(|error| invalid(STATEMENT, 1, error.message))?;
-        let skipped = database.skipped().iter().map(|own| Skipped {
-            what: own.what.clone(),
-            line: own.line,
-            count: own.count,
-        });
-        Ok(Answer {
-            cures: cure_titles(&trial, shards > 1),
-            plan: Ok(explanation_of(&*database, trial, shards > 1)),
-            skipped: skipped.collect(),
-            scale: Scale(database.scale()),
-        })
-    }
-
-    fn on_sizes(
-        (name, tables): (&str, &str),
-        statement: &str,
-        store: StoreKind,
-        shards: u32,
-    ) -> Result<Answer, CommandError> {
-        let store = match store {
-            StoreKind::Ring => Store::Ring,
-            StoreKind::Sql if shards == 1 => Store::Unsharded,
-            StoreKind::Sql => Store::HashShards,
-        };
-        let Declared { schema, skipped } = read_tables(tables, store)
-            .map_err(|error| CommandError::Query { name: name.to_string(), error })?;
-        let scale = Scale::to_fit(&schema, ROWS_MAX);
-        let (data, texts) = (Data::new(schema, scale), [statement.to_string()]);
-        let in_statement = |error: QueryError| CommandError::Query { name: STATEMENT.to_string(), error };
-        let plan = match plan_request(&data, &texts) {
-            Ok(plan) if plan.statements.len() > 1 => {
-                let message = ONE_AT_A_TIME.to_string();
-                return Err(in_statement(QueryError { line: 1, message, kind: ErrorKind::Invalid }));
+            Err(error) => {
+                (if matches!(error.place, Place::Tables(_)) { 2 } else { 1 }, usize::MAX - error.line)
             }
-            Ok(plan) => {
-                Ok(explain(&data, &plan.statements[0], mean_costs(&data, &plan, &|_| Shards::even(shards)).1))
-            }
-            Err((_, error)) if error.kind == ErrorKind::Invalid => return Err(in_statement(error)),
-            Err((_, refusal)) => Err(refusal),
         };
+        let mysql = open(&source(Syntax::MySql));
+        let other = (store == StoreKind::Sql && distance(&mysql) != (0, 0))
+            .then(|| open(&source(Syntax::PostgreSql)));
+        let (database, trial) =
+            match other.filter(|other| distance(other) < distance(&mysql)).unwrap_or(mysql) {
+                Ok(database) if database.steps(0).is_some_and(|steps| steps.len() > 1) => {
+                    return Err(in_statement(QueryError::invalid(ONE_AT_A_TIME)));
+                }
+                Ok(database) => {
+                    let trial = database
+                        .trial(0)
+                        .map_err(|error| in_statement(QueryError::invalid(error.message)))?;
+                    (database, Ok(trial))
+                }
+                Err(error @ SourceError { place: Place::Tables(_), .. }) => {
+                    return Err(CommandError::Query { name: name.to_string(), error: error.into() });
+                }
+                Err(error) if error.kind == ErrorKind::Invalid => return Err(in_statement(error.into())),
+                Err(refusal) => {
+                    let without = open(&Source { requests: Vec::new(), ..source(Syntax::MySql) });
+                    (without.map_err(|error| in_statement(error.into()))?, Err(refusal.into()))
+                }
+            };
+        let cures = cures(&*database, &[statement.to_string()], trial.as_ref().ok());
         Ok(Answer {
-            plan,
-            cures: cures(&data, &texts).into_iter().map(|cure| cure.title).collect(),
-            skipped,
-            scale,
+            cures: cures.into_iter().map(|cure| cure.title).collect(),
+            plan: trial.map(|trial| explain(&*database, trial)),
+            skipped: database.skipped().to_vec(),
+            scale: database.scale(),
         })
     }
 
@@ -189,8 +149,14 @@ impl Answer {
         };
         json["needs_filtering"] =
             self.plan.as_ref().is_err_and(|refusal| refusal.kind == ErrorKind::NeedsFiltering).into();
-        (json["cures"], json["skipped"], json["scale"]) =
-            (json!(self.cures), json!(self.skipped), self.scale.0.into());
+        (json["cures"], json["skipped"], json["scale"]) = (
+            json!(self.cures),
+            self.skipped
+                .iter()
+                .map(|own| json!({"what": own.what, "line": own.line, "count": own.count}))
+                .collect(),
+            self.scale.into(),
+        );
         json
     }
 
@@ -201,7 +167,9 @@ impl Answer {
                 out.extend(sentences.iter().map(|sentence| format!("{sentence}\n")));
                 let asked = match store {
                     StoreKind::Sql => ("shards asked", format!("{} of {shards}", amount(cost.shards))),
-                    StoreKind::Ring if routes[0].reach == "every" => ("partitions", "all".to_string()),
+                    StoreKind::Ring if routes.iter().any(|route| route.reach == "every") => {
+                        ("partitions", "all".to_string())
+                    }
                     StoreKind::Ring => ("partitions", amount(cost.shards)),
                 };
                 let counts = [
@@ -216,11 +184,11 @@ impl Answer {
                 {
                     let _ = writeln!(out, "{label:<14} {value}");
                 }
-                if self.scale != Scale::FULL {
+                if self.scale > 1 {
                     let _ = writeln!(
                         out,
                         "Rows are counted at a scale of 1:{}, and multiplied. Large ids and numbers are absent at that scale.",
-                        amount(self.scale.0 as f64)
+                        amount(self.scale as f64)
                     );
                 }
             }
@@ -232,7 +200,7 @@ impl Answer {
         }
         if !self.skipped.is_empty() {
             out.push_str("\nSkipped in the tables:\n");
-            out.extend(self.skipped.iter().map(|skipped| format!("  {}\n", skipped.describe())));
+            out.extend(self.skipped.iter().map(|skipped| format!("  {}\n", skipped_sentence(skipped))));
         }
         out
     }

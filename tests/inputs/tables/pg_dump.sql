@@ -41,7 +41,7 @@ CREATE MATERIALIZED VIEW public.totals AS SELECT user_id, count(*) AS posts FROM
 
 COPY public.users (id, is_admin) FROM stdin;
 1	f
-2	it's; not SQL
+2	t
 \.
 
 ALTER TABLE ONLY public.posts

@@ -1,7 +1,9 @@
 //! The edits of the form for tables. Each changes the parsed tables, and writes their text again.
 
-use faultline_query::{DEFAULT_ROWS, print, read_size};
-use faultline_tables::schema::{Column, ColumnId, ColumnKind, Index, Schema, Store, Table};
+use faultline_query::{DEFAULT_ROWS, print};
+use faultline_setting::shortened;
+use faultline_tables::database::StoreSource;
+use faultline_tables::schema::{Column, ColumnId, Index, Schema, Store, Table};
 use faultline_texts::text;
 
 /// A change to one table. Numbers are indexes of its columns or of its indexes.
@@ -28,18 +30,11 @@ pub enum TableEdit {
 }
 
 fn new_column(name: String, type_name: &str) -> Column {
-    Column {
-        name,
-        type_name: type_name.to_string(),
-        kind: ColumnKind::Number,
-        bytes: 0,
-        values: 0,
-        is_sized: false,
-        is_skewed: false,
-        is_descending: false,
-        references: None,
-        copy: None,
-    }
+    Column { name, type_name: type_name.to_string(), ..Column::default() }
+}
+
+fn read_size(typed: &str) -> Result<u64, String> {
+    faultline_query::read_size(typed).ok_or_else(|| text!("sql.size", typed = shortened(typed)))
 }
 
 fn free_name(stem: &str, is_taken: impl Fn(&str) -> bool) -> String {
@@ -47,13 +42,18 @@ fn free_name(stem: &str, is_taken: impl Fn(&str) -> bool) -> String {
 }
 
 /// Returns the text of a store's tables with one more.
-pub fn with_new_table(schema: &Schema, part: usize, store: Store) -> String {
+pub fn with_new_table(schema: &Schema, &StoreSource { part, store, syntax, .. }: &StoreSource) -> String {
     let mut schema = schema.clone();
     schema.tables.push(Table {
         name: free_name("table", |name| schema.find(name).is_some()),
         store,
         part,
+        syntax,
+        kind: None,
         rows: DEFAULT_ROWS,
+        simulated_rows: 0,
+        bytes: 0.0,
+        is_index: false,
         columns: vec![new_column("id".to_string(), "BIGINT"), new_column("name".to_string(), "TEXT")],
         primary_key: vec![0],
         shard_key: vec![0],

@@ -6,7 +6,6 @@
 pub mod form;
 pub mod model;
 pub mod way;
-pub mod with_rows;
 
 use crate::data::kind;
 use crate::drawing::{fields, inner};
@@ -15,7 +14,9 @@ use faultline_query::cures::{Cure, CureKind};
 use faultline_query::print::quoted;
 use faultline_scenario::limits::SHARDS_MAX;
 use faultline_scenario::requests::act_of;
-use faultline_scenario::tables::{are_statements, needs_proxy};
+use faultline_scenario::tables::are_statements;
+use faultline_tables::request::is_one_call;
+use faultline_tables::schema::Store;
 use faultline_texts::text;
 use faultline_workload::steps::Act;
 use model::DesignModel;
@@ -129,18 +130,11 @@ pub fn takes_requests(scenario: &Value) -> bool {
 pub fn add_request(scenario: &mut Value, store: &StoreId) -> Option<String> {
     let model = DesignModel::of(scenario, store.cluster);
     let part = model.stores.iter().position(|own| own.key == store.key)?;
-    let (table, key) = match &model.database {
-        Some(database) => {
-            database.tables().first().map(|table| (&table.name, Vec::from_iter(&table.primary_key)))?
-        }
-        None => {
-            let table = model.data()?.schema.tables.iter().find(|table| table.part == part)?;
-            (&table.name, table.primary_key.iter().map(|column| &table.columns[*column].name).collect())
-        }
-    };
-    let key = Vec::from_iter(key.into_iter().map(|column| format!("{} = ?", quoted(column))));
+    let (_, table) = model.database()?.schema().declared().find(|(_, table)| table.part == part)?;
+    let key = table.names(&table.primary_key);
+    let key = Vec::from_iter(key.into_iter().map(|column| format!("{} = ?", quoted(&column, table.syntax))));
     let rest = if key.is_empty() { "LIMIT 10".to_string() } else { format!("WHERE {}", key.join(" AND ")) };
-    let texts = [format!("SELECT * FROM {} {rest}", quoted(table))];
+    let texts = [format!("SELECT * FROM {} {rest}", quoted(&table.name, table.syntax))];
     let mut names = (1..).map(|number| format!("query-{number}"));
     let name = names.find(|name| scenario["workload"]["requests"].get(name).is_none())?;
     let steps = if (0..designs(scenario)).all(|cluster| DesignModel::of(scenario, cluster).can_plan(&texts)) {
@@ -231,15 +225,14 @@ pub fn set_share(scenario: &mut Value, name: &str, typed: &str) -> Result<(), St
 /// several calls. Returns a sentence for each addition.
 pub fn add_missing_parts(scenario: &mut Value, cluster: usize) -> Vec<String> {
     let (model, mut added) = (DesignModel::of(scenario, cluster), Vec::new());
-    let Some(data) = model.data().filter(|_| model.has_tables()) else { return added };
-    let step_counts = || model.requests.iter().filter_map(|request| request.step_count());
-    let plans = || model.requests.iter().filter_map(|request| request.plan());
+    let requests = || model.requests.iter().filter_map(|request| request.steps());
     let mut drawing = Drawing::new(scenario["clusters"][cluster]["design"].clone());
     for (part, store) in model.stores.iter().enumerate() {
-        let lacks_proxy = store.shards.0.len() > 1 && !store.has_proxy;
-        if lacks_proxy
-            && (step_counts().next().is_some() || plans().any(|plan| needs_proxy(data, plan, part)))
-        {
+        let is_asked =
+            requests().flatten().filter_map(|step| step.statement()).any(|own| own.target().part == part);
+        if !is_asked {
+            continue;
+        } else if matches!(store.source.store, Store::HashShards | Store::RangeShards) && !store.has_proxy {
             drawing.set(&store.key, "query_proxies", 1.into());
             added.push(text!("tables.added-proxy", part = store.title));
         }
@@ -249,8 +242,7 @@ pub fn add_missing_parts(scenario: &mut Value, cluster: usize) -> Vec<String> {
         let callers =
             Vec::from_iter(drawing.wires().into_iter().filter(is_direct).map(|(from, _)| from.to_string()));
         let is_balanced = callers.iter().any(|caller| drawing.kind(caller) == Some(Kind::LoadBalancer));
-        let needs_service =
-            step_counts().any(|steps| steps > 1 || is_balanced) || plans().any(|plan| !plan.is_one_call());
+        let needs_service = is_balanced || !requests().all(is_one_call);
         if !callers.is_empty() && needs_service {
             let mut with = drawing.clone();
             let inserted = with.add(Kind::Service, None, None).and_then(|service| {

@@ -1,40 +1,60 @@
-//! The tables of one design, and the plan and cost of each named request on them.
+//! The tables of one design, and what each named request does on their initial rows.
 
 use super::strings;
 use crate::Drawing;
 use faultline_query::cures::{Cure, cures};
-use faultline_query::explanation::{amount, explain, simplifications};
-use faultline_query::trial::{Cost, Shards, mean_costs};
-use faultline_query::{QueryError, Skipped, StoreText, plan_request, read_stores, read_tables};
-use faultline_rows::database::{Database, Trial};
+use faultline_query::explanation::{amount, sentences, simplifications, skipped_sentence, table_named};
+use faultline_query::{QueryError, open, with_request};
+use faultline_rows::splitter::Syntax;
+use faultline_scenario::database::{kinds_in, link_engine};
 use faultline_scenario::design::Design;
 use faultline_scenario::draft::with_defaults;
 use faultline_scenario::idle::without_idle;
 use faultline_scenario::schema::PartSection;
-use faultline_scenario::tables::{
-    are_statements, declared, shards_of, simulated, store_of, stores_of, workers_copy,
+use faultline_scenario::tables::{are_statements, database_source, has_words};
+use faultline_tables::database::{
+    DataKind, Database, Detail, Place, Source, StoreSource, UncheckedKey, even_shards,
 };
-use faultline_tables::data::Data;
-use faultline_tables::plan::{Plan, Reach, Statement};
-use faultline_tables::schema::Store;
-use faultline_texts::text;
+use faultline_tables::schema::{Schema, Store};
+use faultline_tables::trial::{Reach, Trial};
+use faultline_texts::{separator, text};
 use serde_json::{Value, json};
 use std::rc::Rc;
 
 /// A request is marked as costly if it examines this many times the rows that it returns or writes, and at least
 /// that many. The same goes for one that makes this many calls.
-pub(super) const COSTLY_FACTOR: f64 = 10.0;
+const COSTLY_FACTOR: f64 = 10.0;
+
+/// The words of SQL whose effect a schema does not have. The form and the cures that rewrite the tables would drop it.
+const BEYOND_SCHEMA: [&str; 20] = [
+    "INSERT",
+    "stdin",
+    "UPDATE",
+    "DELETE",
+    "NULL",
+    "DEFAULT",
+    "CHECK",
+    "AUTO_INCREMENT",
+    "SERIAL",
+    "BIGSERIAL",
+    "GENERATED",
+    "FOREIGN",
+    "VIEW",
+    "FULLTEXT",
+    "ENUM",
+    "WHERE",
+    "default_time_to_live",
+    "STATIC",
+    "MATERIALIZED",
+    "TYPE",
+];
 
 pub struct DesignModel {
     pub name: String,
     /// The databases and rings. A table's `part` is an index into this list.
     pub stores: Vec<StoreModel>,
-    /// The rows of all tables, or the first error with the index of its store.
-    pub tables: Result<Data, (usize, QueryError)>,
-    /// The database, if its tables keep rows. `tables` is then without tables, unless their sizes say everything about them.
-    pub database: Option<Rc<dyn Database>>,
-    /// Why the tables keep no rows, if that is so.
-    pub without_rows: Option<String>,
+    /// The tables of all stores if there are any, or the first error with the index of its store.
+    pub tables: Result<Option<Rc<dyn Database>>, (usize, QueryError)>,
     /// The workload's requests, in the order of their names.
     pub requests: Vec<RequestModel>,
 }
@@ -42,9 +62,7 @@ pub struct DesignModel {
 pub struct StoreModel {
     pub key: String,
     pub title: String,
-    pub store: Store,
-    pub text: String,
-    pub shards: Shards,
+    pub source: StoreSource,
     pub(super) has_proxy: bool,
 }
 
@@ -61,9 +79,8 @@ pub enum Answer {
     /// The tables have an error, so nothing can be planned.
     Unknown,
     Refused(QueryError),
-    Planned(Plan, Cost),
-    /// What it does on tables that keep rows, and the number of its steps.
-    Tried(Trial, usize),
+    /// What it does, and a database whose only request it is.
+    Tried(Box<Trial>, Rc<dyn Database>),
 }
 
 /// A request's plan in a few words.
@@ -74,108 +91,146 @@ pub struct Summary {
     pub is_costly: bool,
 }
 
-impl DesignModel {
-    pub fn of(scenario: &Value, cluster: usize) -> DesignModel {
-        DesignModel::of_sizes(scenario, cluster).with_rows(scenario, cluster)
+fn answer(
+    tables: &Result<Option<Rc<dyn Database>>, (usize, QueryError)>,
+    design: &str,
+    texts: &[String],
+) -> Answer {
+    let tried = |database: Rc<dyn Database>| {
+        let trial = database.trial(0).map_err(|error| QueryError::invalid(error.message))?;
+        Ok(Answer::Tried(Box::new(trial), database))
+    };
+    match tables {
+        Ok(Some(database)) => {
+            with_request(database.source(), texts).and_then(tried).unwrap_or_else(Answer::Refused)
+        }
+        Ok(None) => Answer::Refused(QueryError::invalid(text!("refusal.no-tables", design))),
+        Err(_) => Answer::Unknown,
     }
+}
 
-    /// Plans the requests on the tables' sizes, even if a run would keep their rows.
-    pub fn of_sizes(scenario: &Value, cluster: usize) -> DesignModel {
-        let complete = with_defaults(&json!({"clusters": [scenario["clusters"][cluster]]}));
-        let design = &complete["clusters"][0]["design"];
-        let drawing = Drawing::new(design.clone());
-        let parts = design["parts"].as_object().into_iter().flatten();
+/// Tells the stores which copies the design's workers write, if the scenario is valid.
+fn add_workers(stores: &mut [StoreModel], scenario: &Value, cluster: usize) -> Option<()> {
+    let scenario = without_idle(scenario).ok()?.0;
+    let design = Design::of(scenario.clusters.get(cluster)?);
+    let parts =
+        Vec::from_iter(stores.iter().map(|store| design.parts.iter().position(|part| part.key == store.key)));
+    for (store, part) in stores.iter_mut().zip(&parts) {
+        let kind = |kind: DataKind| {
+            let places = kind
+                .copied_by_workers_in
+                .iter()
+                .filter_map(|own| parts.iter().position(|part| *part == Some(*own)));
+            DataKind { copied_by_workers_in: places.collect(), is_queued: false, is_cached: false, ..kind }
+        };
+        store.source.kinds =
+            part.iter().flat_map(|part| kinds_in(&design, &scenario.workload, *part)).map(kind).collect();
+    }
+    Some(())
+}
+
+impl StoreModel {
+    /// Returns the databases and rings of a drawn design.
+    pub fn all_of(design: &Value) -> Vec<StoreModel> {
+        let (drawing, parts) =
+            (Drawing::new(design.clone()), design["parts"].as_object().into_iter().flatten());
         let parts =
             parts.filter_map(|(key, part)| Some((key, part, part.get("database").or(part.get("ring"))?)));
-        let parts = Vec::from_iter(parts);
-        let store = |(key, part, section): &(&String, &Value, &Value)| {
-            let (store, shards, has_proxy) = match faultline_scenario::document::read(part) {
+        let store = |(place, (key, part, section)): (usize, (&String, &Value, &Value))| {
+            let tables = section["tables"].as_str().unwrap_or_default();
+            let (source, has_proxy) = match faultline_scenario::document::read(part) {
                 Ok(PartSection::Database(sql)) if sql.shard_count() > 0 => {
-                    (store_of(&sql), shards_of(&sql), sql.query_proxies > 0)
+                    (database_source(0, &sql), sql.query_proxies > 0)
                 }
-                _ if part.get("ring").is_some() => (Store::Ring, Shards::even(1), true),
-                _ => (Store::Unsharded, Shards::even(1), true),
+                _ if part.get("ring").is_some() => (StoreSource::ring(tables), true),
+                _ => (StoreSource::alone(Store::Unsharded, Syntax::MySql, tables, even_shards(1)), true),
             };
-            let text = section["tables"].as_str().unwrap_or_default().to_string();
             StoreModel {
-                key: key.to_string(),
+                key: key.clone(),
                 title: drawing.shown_name(key),
-                store,
-                text,
-                shards,
+                source: StoreSource { part: place, ..source },
                 has_proxy,
             }
         };
-        let stores = Vec::from_iter(parts.iter().map(store));
-        let texts = stores.iter().enumerate().map(|(part, own)| StoreText {
-            text: &own.text,
-            store: own.store,
-            part,
-        });
-        let tables = read_stores(&Vec::from_iter(texts)).map(simulated);
-        let by_workers = copied_by_workers(scenario, cluster, design).unwrap_or_default();
-        let request = |(name, request): (&String, &Value)| {
-            let steps = strings(&request["steps"]);
-            let mut texts =
-                Vec::from_iter(parts.iter().flat_map(|(.., section)| strings(&section["statements"][name])));
+        parts.enumerate().map(store).collect()
+    }
+}
+
+impl DesignModel {
+    pub fn of(scenario: &Value, cluster: usize) -> DesignModel {
+        link_engine();
+        let complete = with_defaults(&json!({"clusters": [scenario["clusters"][cluster]]}));
+        let design = &complete["clusters"][0]["design"];
+        let (mut stores, parts) =
+            (StoreModel::all_of(design), || design["parts"].as_object().into_iter().flatten());
+        if parts().any(|(_, part)| part.get("workers").is_some()) {
+            add_workers(&mut stores, scenario, cluster);
+        }
+        let filled = Vec::from_iter(
+            stores.iter().map(|own| own.source.clone()).filter(|own| !own.tables.trim().is_empty()),
+        );
+        let tables = (!filled.is_empty())
+            .then(|| open(&Source { stores: filled, requests: Vec::new(), detail: Detail::Run }))
+            .transpose();
+        let tables = tables
+            .map_err(|error| (if let Place::Tables(part) = error.place { part } else { 0 }, error.into()));
+        let name = faultline_texts::name(design["name"].as_str().unwrap_or_default()).to_string();
+        let request = |(request, section): (&String, &Value)| {
+            let steps = strings(&section["steps"]);
+            let own = parts().flat_map(|(_, part)| {
+                ["database", "ring"].map(|kind| strings(&part[kind]["statements"][request]))
+            });
+            let mut texts = Vec::from_iter(own.flatten());
             if texts.is_empty() && are_statements(&steps) {
                 texts.clone_from(&steps);
             }
-            let answer = match tables.as_ref().map(|data| (data, plan_request(data, &texts))) {
-                _ if texts.is_empty() => Answer::Plain(steps.join(", ").replace('_', " ")),
-                Err(_) => Answer::Unknown,
-                Ok((_, Err((_, error)))) => Answer::Refused(error),
-                Ok((data, Ok(mut plan))) => {
-                    let names = |source, holder| [source, holder].map(|table| data.table(table).name.clone());
-                    plan.defer(
-                        data,
-                        |source, holder| by_workers.contains(&names(source, holder)),
-                        &mut Vec::new(),
-                    );
-                    let (_, cost) = mean_costs(data, &plan, &|part| stores[part].shards.clone());
-                    Answer::Planned(plan, cost)
-                }
+            let answer = if texts.is_empty() {
+                Answer::Plain(steps.join(", ").replace('_', " "))
+            } else {
+                answer(&tables, &name, &texts)
             };
-            RequestModel { name: name.clone(), texts, answer }
+            RequestModel { name: request.clone(), texts, answer }
         };
         let requests =
             scenario["workload"]["requests"].as_object().into_iter().flatten().map(request).collect();
-        let name = faultline_texts::name(design["name"].as_str().unwrap_or_default()).to_string();
-        DesignModel { name, stores, tables, database: None, without_rows: None, requests }
+        DesignModel { name, stores, tables, requests }
     }
 
-    pub fn data(&self) -> Option<&Data> {
-        self.tables.as_ref().ok()
+    pub fn database(&self) -> Option<&dyn Database> {
+        self.tables.as_ref().ok()?.as_deref()
     }
 
     pub fn has_tables(&self) -> bool {
-        self.database.iter().any(|own| !own.tables().is_empty())
-            || self.data().is_some_and(|data| !data.schema.tables.is_empty())
+        self.database().is_some_and(|own| !own.schema().tables.is_empty())
     }
 
-    /// Returns the tables if a form can edit them without losing anything.
-    pub fn data_for_form(&self) -> Option<&Data> {
-        self.data().filter(|data| self.database.is_none() || !data.schema.tables.is_empty())
+    /// Returns whether the tables can be written anew from their schema without losing anything.
+    pub fn can_rewrite(&self) -> bool {
+        self.stores.iter().all(|StoreModel { source, .. }| {
+            let has = |word: &str| has_words(&source.tables, &[word]);
+            !BEYOND_SCHEMA.into_iter().any(has) && (source.store == Store::Ring || !has("DESC"))
+        })
+    }
+
+    /// Returns the tables if a form can edit them.
+    pub fn schema_for_form(&self) -> Option<&Schema> {
+        static EMPTY: Schema = Schema { tables: Vec::new() };
+        self.tables
+            .as_ref()
+            .ok()
+            .filter(|_| self.can_rewrite())
+            .map(|own| own.as_ref().map_or(&EMPTY, |own| own.schema()))
     }
 
     /// Returns the divisor by which a run makes the largest tables smaller.
     pub fn scale(&self) -> u64 {
-        self.database.as_ref().map(|own| own.scale()).or(self.data().map(|data| data.scale.0)).unwrap_or(1)
+        self.database().map_or(1, Database::scale)
     }
 
     /// Returns what a store's text has that has no effect on the simulation.
     pub fn skipped(&self, store: &StoreModel) -> Vec<String> {
-        let all = match &self.database {
-            Some(database) => database
-                .skipped()
-                .iter()
-                .map(|own| Skipped { what: own.what.clone(), line: own.line, count: own.count })
-                .collect(),
-            None => {
-                read_tables(&store.text, store.store).map(|declared| declared.skipped).unwrap_or_default()
-            }
-        };
-        all.iter().map(Skipped::describe).collect()
+        let all = self.database().into_iter().flat_map(Database::skipped);
+        all.filter(|own| own.part == store.source.part).map(skipped_sentence).collect()
     }
 
     pub fn is_valid(&self) -> bool {
@@ -188,100 +243,87 @@ impl DesignModel {
     }
 
     pub fn can_plan(&self, texts: &[String]) -> bool {
-        match &self.database {
-            Some(database) => super::with_rows::with_request(database.source(), texts).is_ok(),
-            None => self.data().is_some_and(|data| plan_request(data, texts).is_ok()),
-        }
+        self.database().is_some_and(|database| with_request(database.source(), texts).is_ok())
     }
 
     /// Returns what the simulation of these tables leaves out.
     pub fn simplifications(&self) -> Vec<String> {
-        if let Some(database) = &self.database {
-            return super::with_rows::simplifications(&**database);
-        }
-        self.data().filter(|data| !data.schema.tables.is_empty()).map(simplifications).unwrap_or_default()
+        self.database().map(simplifications).unwrap_or_default()
+    }
+
+    /// Returns why one of some rules cannot be used, with its query.
+    pub fn rule_error(&self, rules: &[String]) -> Option<String> {
+        rules.iter().find_map(|rule| Some(format!("{rule}: {}", self.database()?.rule(rule).err()?.message)))
+    }
+
+    /// Returns a sentence on each key that the shards cannot enforce, with its cure.
+    pub fn unchecked_keys(&self) -> Vec<String> {
+        let sentence = |UncheckedKey { table, columns, parent, .. }: UncheckedKey| {
+            let columns = columns.join(separator());
+            match parent {
+                None => text!("tables.rows.unique-across", table, columns),
+                Some(parent) => text!("tables.rows.foreign-across", table, columns, parent),
+            }
+        };
+        self.database().into_iter().flat_map(Database::unchecked_keys).map(sentence).collect()
     }
 
     pub fn summary(&self, request: &RequestModel) -> Option<Summary> {
-        if let Answer::Tried(trial, _) = &request.answer {
-            return Some(self.summary_of_trial(trial));
-        }
-        let (data, Answer::Planned(plan, cost)) = (self.data()?, &request.answer) else { return None };
-        let routes = || plan.statements.iter().flat_map(|statement| &statement.routes);
-        let store = &self.stores[data.table(routes().next()?.steps[0].table).part];
-        let (all, shards) = (store.shards.0.len(), amount(cost.shards));
-        let is_scatter =
-            routes().any(|route| route.reach == Reach::Every) && (all > 1 || store.store == Store::Ring);
+        let (database, trial) = (self.database()?, request.trial()?);
+        let first =
+            trial.routes.iter().flat_map(|route| &route.tables).find_map(|name| table_named(database, name));
+        let store = &self.stores[first.map_or(database.source().stores[0].part, |table| table.part)].source;
+        let (all, count) = (store.shards.len(), amount(trial.shards));
+        let is_scatter = trial.routes.iter().any(|route| route.reach == Reach::Every)
+            && (all > 1 || store.store == Store::Ring);
         let mut reach = match store.store {
             Store::Ring if is_scatter => text!("tables.reach.ring").to_string(),
-            Store::Ring => text!("tables.reach.partitions", count = shards),
+            Store::Ring => text!("tables.reach.partitions", count),
             _ if all == 1 => text!("tables.reach.only").to_string(),
-            _ if cost.shards >= all as f64 => text!("tables.reach.all", all),
-            _ => text!("tables.reach.some", count = shards, all),
+            _ if trial.shards >= all as f64 => text!("tables.reach.all", all),
+            _ => text!("tables.reach.some", count, all),
         };
-        if cost.queries > 1.0 {
-            reach += &text!("tables.calls", count = amount(cost.queries));
-            if amount(cost.simulated_queries) != amount(cost.queries) {
-                reach += &text!("tables.rows.scaled", count = amount(cost.simulated_queries));
-            }
-        }
+        let has_many_calls = trial.mean_calls > COSTLY_FACTOR * trial.shards.clamp(1.0, all as f64);
+        reach.extend(has_many_calls.then(|| text!("tables.calls", count = amount(trial.mean_calls))));
         let (examined, wanted) =
-            (amount(cost.rows_examined), cost.rows_returned.max(cost.rows_written).max(1.0));
-        let mut rows = match (plan.writes(), cost.rows_examined > wanted) {
-            (true, false) => text!("tables.rows.writes", count = amount(cost.rows_written)),
-            (true, true) => text!("tables.rows.examines-writes", examined, count = amount(cost.rows_written)),
+            (amount(trial.rows_examined), trial.rows_returned.max(trial.rows_written).max(1.0));
+        let rows = match (trial.writes, trial.rows_examined > wanted) {
+            (true, false) => text!("tables.rows.writes", count = amount(trial.rows_written)),
+            (true, true) => {
+                text!("tables.rows.examines-writes", examined, count = amount(trial.rows_written))
+            }
             (false, false) => text!("tables.rows.reads", count = examined),
-            (false, true) => text!("tables.rows.examines", examined, count = amount(cost.rows_returned)),
+            (false, true) => text!("tables.rows.examines", examined, count = amount(trial.rows_returned)),
         };
-        if amount(cost.simulated_writes) != amount(cost.rows_written) {
-            rows += &text!("tables.rows.scaled", count = amount(cost.simulated_writes));
-        }
-        let is_costly =
-            is_scatter || cost.rows_examined > COSTLY_FACTOR * wanted || cost.queries > COSTLY_FACTOR;
-        Some(Summary { reach, rows, is_costly })
+        Some(Summary {
+            reach,
+            rows,
+            is_costly: is_scatter || has_many_calls || trial.rows_examined > COSTLY_FACTOR * wanted,
+        })
     }
 
     /// Returns the sentences that explain a request's plan.
     pub fn sentences(&self, request: &RequestModel) -> Vec<String> {
-        if let Answer::Tried(trial, _) = &request.answer {
-            return self.sentences_of_trial(trial);
-        }
-        let (Some(data), Some(plan)) = (self.data(), request.plan()) else { return Vec::new() };
-        let of_statement = |statement: &Statement| {
-            let deferred = statement.write.as_ref().and_then(|write| write.deferred);
-            let later = deferred.map(|_| text!("tables.by-workers").to_string());
-            explain(data, statement, Cost::default()).sentences.into_iter().chain(later)
-        };
-        plan.statements.iter().flat_map(of_statement).collect()
+        self.database()
+            .zip(request.trial())
+            .map(|(database, trial)| sentences(database, trial))
+            .unwrap_or_default()
     }
 
     pub fn cures(&self, request: &RequestModel) -> Vec<Cure> {
-        let of_sizes = self.data_for_form().map(|data| cures(data, &request.texts)).unwrap_or_default();
-        match &request.answer {
-            Answer::Tried(trial, _) if of_sizes.is_empty() => self.indexes_for(trial),
-            _ => of_sizes,
-        }
+        let all =
+            self.database().into_iter().flat_map(|database| cures(database, &request.texts, request.trial()));
+        all.filter(|cure| !cure.kind.rewrites() || self.can_rewrite()).collect()
     }
-}
-
-/// Returns the names of each source table and each table whose copies of it the design's workers write.
-fn copied_by_workers(scenario: &Value, cluster: usize, drawn: &Value) -> Option<Vec<[String; 2]>> {
-    drawn["parts"].as_object()?.values().find(|part| part.get("workers").is_some())?;
-    let scenario = without_idle(scenario).ok()?.0;
-    let design = Design::of(scenario.clusters.get(cluster)?);
-    let tables = declared(&stores_of(&design)).ok()?.schema.tables;
-    let pairs = tables.iter().flat_map(|source| tables.iter().map(move |holder| [source, holder]));
-    let pairs = pairs.filter(|[source, holder]| workers_copy(&design, &scenario.workload, source, holder));
-    Some(pairs.map(|pair| pair.map(|table| table.name.clone())).collect())
 }
 
 impl RequestModel {
-    pub fn step_count(&self) -> Option<usize> {
-        if let Answer::Tried(_, steps) = self.answer { Some(steps) } else { None }
+    pub fn trial(&self) -> Option<&Trial> {
+        if let Answer::Tried(trial, _) = &self.answer { Some(trial) } else { None }
     }
 
-    pub fn plan(&self) -> Option<&Plan> {
-        if let Answer::Planned(plan, _) = &self.answer { Some(plan) } else { None }
+    pub fn steps(&self) -> Option<&[faultline_tables::request::Step]> {
+        if let Answer::Tried(_, database) = &self.answer { database.steps(0) } else { None }
     }
 
     /// Returns the statements as one text.

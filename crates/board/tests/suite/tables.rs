@@ -52,7 +52,7 @@ fn assert_runs(scenario: &Value) {
 #[test]
 fn a_drawing_gets_the_proxy_and_the_service_that_its_statements_need() {
     for (statement, added) in [
-        ("SELECT * FROM posts WHERE id = ?", 0),
+        ("SELECT * FROM posts WHERE id = ?", 1),
         ("SELECT * FROM posts WHERE user_id = ?", 1),
         ("UPDATE users SET name = ? WHERE id = ?", 2),
     ] {
@@ -118,7 +118,7 @@ fn each_cure_opens_beside_the_original_and_changes_the_plan_as_its_title_says() 
 fn the_form_keeps_references_and_copies_on_their_columns_when_others_go() {
     let mut scenario = with_request("SELECT id FROM posts");
     let mut edit = |table: usize, edit: TableEdit| {
-        let text = edited(&DesignModel::of(&scenario, 0).data().unwrap().schema, table, edit).unwrap();
+        let text = edited(DesignModel::of(&scenario, 0).schema_for_form().unwrap(), table, edit).unwrap();
         tables::set_tables(&mut scenario, &store(0), &text);
         text
     };

@@ -15,7 +15,12 @@ fn key(number: u8) -> PartitionKey {
 }
 
 fn live(timestamp: i64, byte: u8, ends_us: Option<i64>) -> Cell {
-    Cell { timestamp, datum: Some(Datum { value: Value::Int(byte.into()), bytes: [byte].into() }), ends_us }
+    Cell {
+        timestamp,
+        datum: Some(Datum { value: Value::Int(byte.into()), bytes: [byte].into() }),
+        ends_us,
+        write: 0,
+    }
 }
 
 /// Returns a few writes. They have so few keys and timestamps that ties and overlaps are common.
@@ -87,8 +92,12 @@ fn merging_is_commutative_associative_and_idempotent() {
 
 #[test]
 fn slices_of_replicas_merge_to_the_slice_of_their_merged_data() {
-    let selection =
-        Selection::Tokens { table: TableId(0), tokens: 0..=1, spans: [Span::with_prefix(&[1])].into() };
+    let selection = Selection::Tokens {
+        table: TableId(0),
+        tokens: 0..=1,
+        spans: [Span::with_prefix(&[1])].into(),
+        filter: None,
+    };
     let slice = |fragment: &Fragment| {
         let mut reply = Fragment::default();
         fragment.select_into(&selection, &mut reply);

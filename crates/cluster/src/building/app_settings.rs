@@ -146,6 +146,7 @@ fn primary_callees(plan: &Plan, part: usize, caches: &[CacheWay], stores: &[Opti
             is_pooled: false,
             told_by: Vec::new(),
             is_asked_at_start: false,
+            runs_requests: true,
             semantics: Semantics::Overwrites,
             notified_of_reads: Carried::default(),
             sample: Sample::ALL,

@@ -1,15 +1,14 @@
 //! The immutable description of a running cluster: its design, its nodes, its initial layout and its prices.
 
-use super::aggregation::{Aggregation, with_sums};
+use super::aggregation::Aggregation;
 use super::directory::Directory;
 use super::records::Records;
-use super::tables::{with_storage, with_tables};
+use super::tables::{with_own_keys, with_storage};
 use super::world::{Built, build, data_of, database_keys};
 use crate::role::Role;
 use faultline_engine::{NodeId, World};
 use faultline_measure::cost::Tariff;
 use faultline_measure::stored_data::StoredCost;
-use faultline_scenario::database::{Contents, contents};
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::prices::PriceSheet;
@@ -39,8 +38,6 @@ pub struct Blueprint {
     pub kinds: Vec<String>,
     /// Whether generated rows have a value at the start.
     pub has_initial_rows: bool,
-    /// Why the design's tables have only sizes and no rows, if that is so.
-    pub without_rows: Option<String>,
     pub prices: PriceSheet,
     pub tariff: Tariff,
 }
@@ -55,13 +52,13 @@ impl Blueprint {
         seed: u64,
     ) -> (Blueprint, World<Role>) {
         let design = Design::of(section);
-        let traffic = &with_sums(scenario, &design, &with_tables(scenario, &design, traffic));
+        let traffic = &with_own_keys(scenario, &design, traffic);
         let Built { seats: slots, world, maps, service, mut aggregations } =
             build(scenario, &design, traffic, seed);
         aggregations.sort_by_key(|aggregation| Some(aggregation.workers) != design.audited_aggregator());
         let directory = Directory::new(scenario, &design, slots);
         let mut tariff = tariff(&design, &directory.seats, prices);
-        if scenario.scale.is_some() || traffic.keys.catalog().is_some() || traffic.keys.database().is_some() {
+        if scenario.scale.is_some() || traffic.keys.database().is_some() {
             let (copies, stored) =
                 scenario.scale.as_ref().map_or((1.0, &[][..]), |scale| (scale.copies, &scale.stored));
             tariff = tariff.scaled(
@@ -80,13 +77,6 @@ impl Blueprint {
             traffic: Rc::clone(traffic),
             kinds: scenario.workload.kinds_of_data().map(String::from).collect(),
             has_initial_rows: scenario.workload.data.values().any(|data| data.initial.is_some()),
-            without_rows: if let Some(Contents::Sizes(why)) =
-                traffic.keys.catalog().map(|_| contents(scenario))
-            {
-                Some(why)
-            } else {
-                None
-            },
             prices: prices.clone(),
             tariff,
         };

@@ -2,7 +2,7 @@
 
 use super::aggregation::{aggregation, slots_before};
 use super::app_settings::{app_settings, ingest_settings};
-use super::consumer_settings::{connector_settings, consumer_settings, copies_in};
+use super::consumer_settings::{connector_settings, consumer_settings, table_wires};
 use super::front_settings::{balancer_settings, cache_settings, with_takeover};
 use super::part_settings::{
     autoscaler_settings, edge_settings, index_settings, memory_settings, queue_settings, third_party_settings,
@@ -101,7 +101,7 @@ pub(super) fn role(plan: &Plan, (node, slot): (NodeId, NodeSlot), setup: &Setup)
         }
         Setup::Workers(settings) => {
             let consumer = Consumer::new(Rc::clone(settings), plan.seed, (node, &name), region());
-            Role::Consumer(Box::new(consumer.with_copies_in(copies_in(plan, slot.part.into()))))
+            Role::Consumer(Box::new(consumer.with_table_wires(table_wires(plan, slot.part.into()))))
         }
         Setup::Aggregator(aggregation, _) if slot.post == NodeRole::ObjectStore => Role::ObjectStore(
             Box::new(ObjectStore::new(Rc::clone(&aggregation.settings.object_store), slots(), 0)),

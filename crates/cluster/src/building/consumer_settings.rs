@@ -8,6 +8,7 @@ use super::service_settings::log_of;
 use super::world::{Plan, Setup};
 use faultline_engine::{Distribution, SimDuration};
 use faultline_event_log::settings::Acks;
+use faultline_front::consumer::TableWire;
 use faultline_front::settings::{CommitPolicy, ConsumerSettings, Delivery, Source};
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
@@ -61,12 +62,17 @@ fn wires_of(design: &Design, part: usize) -> (Vec<&Wire>, Vec<&Wire>) {
     (read, written)
 }
 
-/// Returns, for each call of some workers, the part whose index entries and copies it writes.
-pub(super) fn copies_in(plan: &Plan, part: usize) -> Vec<Option<usize>> {
-    let Some(catalog) = plan.data.catalog() else { return Vec::new() };
-    let has_tables = |store: usize| catalog.data.schema.tables.iter().any(|table| table.part == store);
+/// Returns, for each call of some workers, how it concerns the tables of its store.
+pub(super) fn table_wires(plan: &Plan, part: usize) -> Vec<Option<TableWire>> {
+    let Some(database) = plan.traffic.keys.database() else { return Vec::new() };
+    let has_tables = |store: usize| database.source().stores.iter().any(|own| own.part == store);
     let calls = calls(plan, &wires_of(plan.design, part).1);
-    calls.iter().map(|(wire, _)| (is_for_copies(wire) && has_tables(wire.to)).then_some(wire.to)).collect()
+    calls
+        .iter()
+        .map(|(wire, _)| {
+            has_tables(wire.to).then(|| TableWire { part: wire.to, is_for_copies: is_for_copies(wire) })
+        })
+        .collect()
 }
 
 fn settings(

@@ -19,6 +19,7 @@ use faultline_front::settings::{
     BalancerSettings, Behind, CacheSettings, Callee, HealthCheck, Publishing, Semantics,
 };
 use faultline_scenario::design::{Content, Wire};
+use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{
@@ -138,6 +139,10 @@ pub(super) fn callee(plan: &Plan, wire: &Wire, stores: &[Option<Setup>]) -> Call
         is_pooled,
         told_by,
         is_asked_at_start,
+        runs_requests: matches!(
+            plan.design.kind_of(called),
+            Kind::Service | Kind::LoadBalancer | Kind::Cache | Kind::Cdn
+        ),
         semantics: semantics(plan, wire),
         notified_of_reads: notified_of_reads(plan, wire),
         sample: sample_of(plan.design, wire),

@@ -64,7 +64,13 @@ pub(crate) fn ledger_plan(scenario: &Scenario, blueprint: &Blueprint, world: &Wo
     let is_cache =
         |node: &NodeId| matches!(design.kind_of(blueprint.part_of(*node)), Kind::Cache | Kind::Cdn);
     Plan {
-        keys: traffic.keys.subjects() + traffic.keys.row_id_count(),
+        keys: traffic.keys.row_ids().map_or(traffic.keys.subjects(), |ids| ids.range().end as usize),
+        table_keys: traffic.keys.row_ids().map(|ids| ids.table_keys.clone()).unwrap_or_default(),
+        unfollowed: traffic
+            .keys
+            .row_ids()
+            .map(|ids| ids.table_keys.end..ids.range().start)
+            .unwrap_or_default(),
         data: data_of(design, traffic),
         homes: flows.iter().map(home).collect(),
         seats: world.node_ids().map(slot).collect(),

@@ -57,7 +57,7 @@ pub(super) fn client_settings(
     Rc::new(ClientSettings {
         reach: [read, written].iter().any(|kinds| *kinds != all).then(|| (plan.data.clone(), read)),
         written: (written != read).then_some(written),
-        runs_statements: plan.design.kind_of(called) == Kind::Database,
+        runs_statements: matches!(plan.design.kind_of(called), Kind::Database | Kind::Ring),
         events: counted_writes(plan, part),
         // A probe reads the row that was written.
         probes: common.probes.clone().filter(|_| written.without(read).is_empty()),

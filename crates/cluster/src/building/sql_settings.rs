@@ -164,15 +164,9 @@ fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
         IsolationLevel::Serializable => Isolation::Serializable,
     };
     let is_chosen = (sql.engine, sql.isolation) != (DatabaseEngine::Mysql, IsolationLevel::Default);
-    let has_atomic_plans = plan
-        .traffic
-        .keys
-        .catalog()
-        .is_some_and(|catalog| catalog.plans.iter().flatten().any(|plan| plan.is_atomic));
     let is_needed = plan.design.service().is_none()
         && (is_chosen
             || plan.traffic.has_console
-            || has_atomic_plans
             || plan.traffic.keys.database().is_some()
             || plan.scenario.has_transactions());
     let (ms, section) = (SimDuration::from_ms_f64, &sql.transactions);

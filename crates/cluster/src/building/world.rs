@@ -325,7 +325,7 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
     let counting = plan.design.service().map(|service| Rc::new(service_settings(plan, service)));
     let store = |(part, content): (usize, &Content)| match content {
         Content::Database(sql) => {
-            let keys = database_keys(plan.design, counting.as_deref(), plan.traffic).clone();
+            let keys = database_keys(plan.design, counting.as_deref(), plan.traffic).of_store(part);
             Some(Setup::Database(Rc::new(sql_settings(plan, part, sql, keys))))
         }
         Content::Ring(ring) => {
@@ -333,8 +333,12 @@ fn set_up(plan: &Plan) -> Vec<Setup> {
                 Some(service) => service.tables.keys().clone(),
                 None => plan.traffic.keys.in_partitions(ring.rows_per_partition.unwrap_or(1)),
             };
-            let keys = if plan.traffic.has_console { keys.with_token_ranges() } else { keys };
-            Some(Setup::Ring(Rc::new(ring_settings(plan, part, ring, keys))))
+            let keys = if plan.traffic.has_console && !keys.has_token_ranges() {
+                keys.with_token_ranges()
+            } else {
+                keys
+            };
+            Some(Setup::Ring(Rc::new(ring_settings(plan, part, ring, keys.of_store(part)))))
         }
         _ => None,
     };

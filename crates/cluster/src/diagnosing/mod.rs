@@ -183,7 +183,7 @@ impl Diagnostics {
         if counts.lost_writes > 0 {
             self.observe_losses(simulation);
         }
-        let outdated = simulation.watcher.wrong_copies(SimTime(now.0.saturating_sub(self.timeout.0)));
+        let outdated = simulation.watcher.sql.as_ref().map_or(0, |history| history.failed_upkeeps);
         simulation.watcher.harm.notice_outdated_copies(now, outdated);
         let slow = slowest.into_iter().flatten().filter_map(|sample| self.unusually_slow(simulation, sample));
         let slow = Vec::from_iter(slow);

@@ -6,13 +6,14 @@
 
 use super::watcher::Watcher;
 use faultline_engine::{NodeId, PagedVec, SimTime};
-use faultline_rows::answer::{Answer, RowRead};
-use faultline_rows::key::Key;
-use faultline_rows::request::Prepared;
+use faultline_rows::answer::{Answer, Origin, RowRead};
+use faultline_rows::key::{IndexId, Key};
 use faultline_rows::store::Mark;
 use faultline_rows::value::Row;
+use faultline_tables::request::Prepared;
 use faultline_workload::client_event::Completed;
-use faultline_workload::operation::{OperationId, OperationKind, Outcome, ServedBy, Versioned};
+use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, ServedBy, Versioned};
+use faultline_workload::row_ids::RowIds;
 use faultline_workload::sql_request::Note;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -44,14 +45,21 @@ pub enum Entry {
     Ended(OperationId, Outcome),
 }
 
+/// The last write of each row under each id, with its shard. A ring has no shards.
+type Stored = BTreeMap<(u64, Key), (Mark, Option<u16>)>;
+
 /// A request whose client waits.
 #[derive(Clone, Default)]
 struct Open {
     answers: Vec<Rc<Answer>>,
     /// The ids of the writes that its caller knows to be committed.
     confirmed: Vec<u64>,
-    /// The last write of each row under each id, with its shard.
-    stored: BTreeMap<(u64, Key), (Mark, u16)>,
+    stored: Stored,
+    /// The writes that it has left in a queue or a log, each with the key of its event.
+    queued: Vec<(OperationId, KeyId)>,
+    /// Whether it has sent a write whose copies its caller has to write too.
+    has_upkeep: bool,
+    copies: u64,
     /// What it has sent and got before its first statement that can write. `None` from then on.
     unlogged: Option<Vec<(SimTime, Entry)>>,
 }
@@ -61,9 +69,17 @@ pub struct SqlHistory {
     open: BTreeMap<OperationId, Open>,
     /// The requests that have ended in the current event, each with its client. They wait for the event's notes.
     pub(super) ended: Vec<(NodeId, Completed)>,
+    /// The acknowledged writes that wait for a worker, each with the rows that it has written since.
+    queued: BTreeMap<OperationId, (Completed, Stored)>,
+    /// The queued writes that workers have run in the current event.
+    pub(super) executed: Vec<(OperationId, bool)>,
+    /// The last version of each written row that has copies, with its time.
+    sources: BTreeMap<Key, (SimTime, Option<Row>)>,
+    /// The number of requests that have failed while they had copies to write.
+    pub failed_upkeeps: u64,
     entries: PagedVec<Option<(SimTime, Entry)>>,
-    /// The answer to the last statement of each request, if a script wants to show them.
-    pub results: Option<BTreeMap<OperationId, Rc<Answer>>>,
+    /// The answer to the last statement of each request and the number of its written copies, if a script wants to show them.
+    pub results: Option<BTreeMap<OperationId, (Rc<Answer>, u64)>>,
     /// The requests of a script that have read a stale row.
     pub stale_requests: BTreeSet<OperationId>,
     /// Whether some written rows were too many for the checkers to follow.
@@ -91,7 +107,7 @@ impl SqlHistory {
 
     /// Returns the request of a call, unless it has ended.
     fn open(&mut self, call: OperationId) -> Option<(OperationId, &mut Open)> {
-        let call = call.in_attempt(0);
+        let call = call.trunk().in_attempt(0);
         let (id, open) =
             self.open.range_mut(..=call).next_back().filter(|(id, _)| call.0 - id.0 < STEPS_MAX)?;
         Some((*id, open))
@@ -111,31 +127,107 @@ impl SqlHistory {
         self.append(now, entry);
     }
 
-    pub(super) fn observe(&mut self, note: &Note, now: SimTime) {
+    fn keep_written(&mut self, key: &Key, mark: Mark, shard: Option<u16>) {
+        self.has_unfollowed_rows |= mark.row == 0;
+        let written = ((mark.write, key.clone()), (mark, shard));
+        if let Some((_, stored)) = self.queued.get_mut(&OperationId(mark.write)) {
+            stored.extend([written]);
+        } else if let Some((_, open)) = self.open(OperationId(mark.write)) {
+            open.stored.extend([written]);
+        }
+    }
+
+    /// Remembers a row's new version if it is the source of copies. `row` has at least its key.
+    fn keep_source(
+        &mut self,
+        tables: &RowIds,
+        (table, row): (IndexId, &Row),
+        version: (SimTime, Option<Row>),
+    ) {
+        self.sources.extend(tables.database.source_key(table, row).map(|key| (key, version)));
+    }
+
+    /// Returns since when a row that was read had differed from its source, if it did when its request began.
+    fn outdated_since(&self, tables: &RowIds, read: &RowRead, invoked: SimTime) -> Option<SimTime> {
+        let mut since = None;
+        let mut written = |key: &Key| {
+            let (at, row) = self.sources.get(key).filter(|(at, _)| *at < invoked)?;
+            since = Some(*at);
+            Some(row.clone())
+        };
+        tables.database.lags(read.key.marked().0.index(), read.row.as_ref()?, &mut written).then_some(since?)
+    }
+
+    pub(super) fn observe(&mut self, note: &Note, tables: &RowIds, now: SimTime) {
         match note.clone() {
             Note::Sent { call, statement, arguments } => {
-                let can_write = statement.needs_primary();
-                self.log_call(now, (call, Entry::Sent { call, statement, arguments }), can_write);
+                let target = statement.target();
+                self.open(call).into_iter().for_each(|(_, open)| open.has_upkeep |= target.has_upkeep);
+                self.log_call(now, (call, Entry::Sent { call, statement, arguments }), target.needs_primary);
             }
             Note::Answered { call, answer } => {
-                self.open(call).into_iter().for_each(|(_, open)| open.answers.push(Rc::clone(&answer)));
+                match self.open(call) {
+                    Some((_, open)) if call == call.trunk() => open.answers.push(Rc::clone(&answer)),
+                    Some((_, open)) => {
+                        open.copies += answer.result.iter().filter_map(|output| output.affected).sum::<u64>()
+                    }
+                    None => {}
+                }
                 self.log_call(now, (call, Entry::Answered { call, answer }), false);
             }
             Note::Confirmed { write } => {
                 self.open(write).into_iter().for_each(|(_, open)| open.confirmed.push(write.0))
             }
             Note::Stored { shard, rows } => {
-                self.has_unfollowed_rows |= rows.iter().any(|(_, mark, _)| mark.row == 0);
-                if let Some((_, open)) = self.open(OperationId(rows[0].1.write)) {
-                    open.stored.extend(
-                        rows.iter().map(|(key, mark, _)| ((mark.write, key.clone()), (*mark, shard))),
-                    );
-                }
+                rows.iter().for_each(|(key, mark, _)| self.keep_written(key, *mark, Some(shard)));
                 if rows[0].1.version > 0 {
+                    for (mark, _, row) in rows.iter() {
+                        let key = mark.marked().0;
+                        if tables
+                            .database
+                            .table_of(key.index())
+                            .is_some_and(|table| tables.database.schema().is_copied(table))
+                        {
+                            self.sources.insert(key, (now, row.clone()));
+                        }
+                    }
                     self.append(now, Entry::Committed { shard, rows });
                 }
             }
+            Note::Written { marks, changed, is_unfollowed } => {
+                self.has_unfollowed_rows |= is_unfollowed;
+                marks.iter().for_each(|(key, mark)| {
+                    self.keep_written(key, Mark { row: tables.id(key, None).unwrap_or(0), ..*mark }, None)
+                });
+                for change in &changed {
+                    change.new.iter().chain(&change.old).take(1).for_each(|row| {
+                        self.keep_source(tables, (change.table, row), (now, change.new.clone()))
+                    });
+                }
+            }
+            Note::Queued { write, key } => {
+                self.open(write).into_iter().for_each(|(_, open)| open.queued.push((write, key)))
+            }
+            Note::Executed { write, is_ok } => match self.open(write) {
+                Some((_, open)) if open.queued.iter().any(|(own, _)| *own == write) => {
+                    open.queued.retain(|(own, _)| *own != write)
+                }
+                _ => self.executed.push((write, is_ok)),
+            },
         }
+    }
+}
+
+/// Returns the write of one row, as if a client had sent it by itself.
+fn write_of((mark, shard): (Mark, Option<u16>), done: &Completed) -> Completed {
+    Completed {
+        id: OperationId(mark.write),
+        kind: if mark.is_delete { OperationKind::Delete } else { OperationKind::Write },
+        key: mark.row,
+        result: Versioned::of_mark(mark),
+        served_by: if shard.is_some() { ServedBy::Primary } else { ServedBy::Nodes },
+        shard: shard.unwrap_or(0),
+        ..*done
     }
 }
 
@@ -147,33 +239,64 @@ impl Watcher {
         if open.unlogged.is_none() {
             history.append(now, Entry::Ended(done.id, done.outcome));
         }
-        history
-            .results
-            .iter_mut()
-            .for_each(|results| results.extend(open.answers.last().map(|last| (done.id, Rc::clone(last)))));
+        history.results.iter_mut().for_each(|results| {
+            results.extend(open.answers.last().map(|last| (done.id, (Rc::clone(last), open.copies))))
+        });
         if !done.outcome.is_ok() {
+            history.failed_upkeeps += u64::from(open.has_upkeep && done.outcome.is_failure());
             return;
         }
-        let blueprint = Rc::clone(&self.blueprint);
-        let Some(ids) = blueprint.traffic.keys.row_ids() else { return };
-        let stale_reads = self.recorder.counts.stale_reads;
-        for reads in open.answers.iter().flat_map(|answer| &answer.result).flat_map(|output| &output.reads) {
+        self.check_reads(now, client, done, &open.answers);
+        for (id, key) in open.queued.into_iter().filter(|(write, _)| open.confirmed.contains(&write.0)) {
+            let write =
+                Completed { id, kind: OperationKind::Write, key, result: Versioned::default(), ..*done };
+            self.acknowledge(&write, now);
+            self.sql.iter_mut().for_each(|history| _ = history.queued.insert(id, (write, Stored::new())));
+            // Until a worker has run it, nobody knows the rows whose reads could miss it.
+            self.recorder.unchecked += 1;
+        }
+        for written in
+            open.stored.into_values().filter(|(mark, _)| open.confirmed.contains(&mark.write) && mark.row > 0)
+        {
+            // A shard that has only prepared the row has not given it a version, which reads could be compared with.
+            if written.0.version == 0 {
+                self.acknowledge(&write_of(written, done), now);
+            } else {
+                self.ended(now, client, write_of(written, done), false);
+            }
+        }
+    }
+
+    fn check_reads(&mut self, now: SimTime, client: NodeId, done: &Completed, answers: &[Rc<Answer>]) {
+        let (blueprint, stale_reads) = (Rc::clone(&self.blueprint), self.recorder.counts.stale_reads);
+        let Some(tables) = blueprint.traffic.keys.row_ids() else { return };
+        for reads in answers.iter().flat_map(|answer| &answer.result).flat_map(|output| &output.reads) {
             let mut is_partial = reads.is_partial;
-            for RowRead { key, mark, shard, is_at_replica } in &reads.rows {
-                let Some(key) = ids.id(key, None) else {
+            for read in &reads.rows {
+                let since =
+                    self.sql.as_ref().and_then(|history| history.outdated_since(tables, read, done.invoked));
+                if let (Some(since), Some(requests), Some(request)) =
+                    (since, &mut self.requests, done.named_request())
+                {
+                    requests.tally(request).outdated_for.record(done.invoked.since(since));
+                }
+                let Some(key) = tables.id(&read.key, None) else {
                     is_partial = true;
                     continue;
                 };
-                let served_by = if *is_at_replica { ServedBy::Replica } else { ServedBy::Primary };
-                let read = Completed {
-                    kind: OperationKind::Read,
-                    key,
-                    result: Versioned::of_mark(*mark),
-                    served_by,
-                    shard: *shard,
-                    ..*done
+                let served_by = match read.origin {
+                    Origin::Primary => ServedBy::Primary,
+                    Origin::Replica => ServedBy::Replica,
+                    Origin::Ring => ServedBy::Nodes,
+                    Origin::Cache => ServedBy::Cache,
                 };
-                self.ended(now, client, read, false);
+                let (kind, result) = (OperationKind::Read, Versioned::of_mark(read.mark));
+                self.ended(
+                    now,
+                    client,
+                    Completed { kind, key, result, served_by, shard: read.shard, ..*done },
+                    false,
+                );
             }
             self.recorder.unchecked += u64::from(is_partial);
         }
@@ -184,19 +307,18 @@ impl Watcher {
         {
             history.stale_requests.insert(done.id);
         }
-        for (mark, shard) in
-            open.stored.into_values().filter(|(mark, _)| open.confirmed.contains(&mark.write) && mark.row > 0)
-        {
-            let kind = if mark.is_delete { OperationKind::Delete } else { OperationKind::Write };
-            let (id, result) = (OperationId(mark.write), Versioned::of_mark(mark));
-            let write =
-                Completed { id, kind, key: mark.row, result, served_by: ServedBy::Primary, shard, ..*done };
-            // A shard that has only prepared the row has not given it a version, which reads could be compared with.
-            if mark.version == 0 {
-                self.acknowledge(&write, now);
-            } else {
-                self.ended(now, client, write, false);
-            }
+    }
+
+    /// Lets the ledger follow the rows that a worker has written for a queued statement, in place of that statement.
+    pub(super) fn queued_write_executed(&mut self, now: SimTime, (id, is_ok): (OperationId, bool)) {
+        let Some((queued, stored)) = self.sql.as_mut().and_then(|history| history.queued.remove(&id)) else {
+            return;
+        };
+        if is_ok {
+            self.writes.iter_mut().for_each(|writes| writes.ledger.withdraw(queued.key, id.0));
+        }
+        for written in stored.into_values().filter(|(mark, _)| mark.row > 0) {
+            self.acknowledge(&write_of(written, &Completed { invoked: now, ..queued }), now);
         }
     }
 }

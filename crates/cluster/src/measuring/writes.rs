@@ -12,6 +12,7 @@ use faultline_check::violation::{Broken, Violation, Witness};
 use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::{NodeId, SimDuration, SimTime, World};
 use faultline_ledger::loss::{Evidence, Loss, LossCause};
+use faultline_ledger::plan::Copying;
 use faultline_ledger::plan::Plan;
 use faultline_ledger::{Acknowledgement, CopyCounts, LostAtOnce, Observed, WriteLedger};
 use faultline_measure::latency::Latencies;
@@ -129,7 +130,7 @@ impl Watcher {
         }
         self.read_notes(world);
         if let Some(requests) = &mut self.requests {
-            self.reports.iter().for_each(|(_, report)| requests.observe(report, world.now()));
+            self.reports.iter().for_each(|(_, report)| requests.observe(report));
         }
         if let Some(views) = &mut self.views {
             views.observe(&self.reports, ClusterView { world, blueprint: &self.blueprint });
@@ -154,23 +155,29 @@ impl Watcher {
     }
 
     fn read_notes(&mut self, world: &mut World<Role>) {
-        if let Some(sql) = &mut self.sql {
-            let notes = world.take_notes();
-            notes
-                .iter()
-                .filter_map(|(_, note)| note.downcast_ref())
-                .for_each(|note| sql.observe(note, world.now()));
-            for (client, done) in std::mem::take(&mut sql.ended) {
-                self.sql_request_ended(world.now(), client, &done);
-            }
-        }
+        let (Some(sql), Some(tables)) = (&mut self.sql, self.blueprint.traffic.keys.row_ids()) else {
+            return;
+        };
+        let notes = world.take_notes();
+        notes
+            .iter()
+            .filter_map(|(_, note)| note.downcast_ref())
+            .for_each(|note| sql.observe(note, tables, world.now()));
+        let (ended, executed) = (std::mem::take(&mut sql.ended), std::mem::take(&mut sql.executed));
+        ended.iter().for_each(|(client, done)| self.sql_request_ended(world.now(), *client, done));
+        executed.into_iter().for_each(|write| self.queued_write_executed(world.now(), write));
     }
 
-    /// Returns how many index entries and copies lack a write from before some time, and will not get it from workers.
-    pub(crate) fn wrong_copies(&self, before: SimTime) -> u64 {
-        let is_on_its_way =
-            |write| self.writes.as_ref().is_some_and(|writes| writes.ledger.awaits_derived_rows(write));
-        self.requests.as_ref().map_or(0, |requests| requests.copies.wrong_since_before(before, is_on_its_way))
+    /// Returns whether workers have yet to run a queued statement, or to write the copies of a row.
+    pub(crate) fn awaits_workers(&self) -> bool {
+        self.writes.as_ref().is_some_and(|writes| {
+            let ledger = &writes.ledger;
+            let mut copies = ledger.plan().copies.iter().enumerate();
+            ledger.waiting() > 0
+                || copies.any(|(index, copy)| {
+                    copy.copying == Copying::DerivedRows && ledger.oldest_waiting(index).is_some()
+                })
+        })
     }
 
     /// Records an acknowledged write. Returns the loss if the write is already lost; the caller must report

@@ -5,11 +5,12 @@
 
 use super::ClusterRun;
 use crate::measuring::sql_history::{Entry, SqlHistory, StoredRows};
+use faultline_cells::statement::wall_clock_us;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_rows::answer::SqlError;
-use faultline_rows::database::{Found, Rule, Written};
 use faultline_rows::key::IndexId;
-use faultline_scenario::database::store_with_tables;
+use faultline_tables::database::{Found, Rule, Written};
+use faultline_tables::schema::Store;
 use faultline_workload::operation::OperationId;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -66,7 +67,7 @@ impl<'h> Requests<'h> {
             | Entry::Ended(call, _) => *call,
             Entry::Committed { rows, .. } => OperationId(rows[0].1.write),
         };
-        self.invoked.range(..=call.in_attempt(0)).next_back().map_or(call, |(id, _)| *id)
+        self.invoked.range(..=call.trunk().in_attempt(0)).next_back().map_or(call, |(id, _)| *id)
     }
 
     /// Returns the commits that a rule can see, in order. `is_kept` gets each one's shard and version.
@@ -97,12 +98,43 @@ fn versions(commits: &[Commit]) -> Vec<Written> {
 }
 
 impl ClusterRun {
-    /// Returns the written rows of all shards that a rule reads, or `None` unless they are a consistent state.
+    fn has_ring_tables(&self) -> bool {
+        self.database()
+            .is_some_and(|database| database.source().stores.iter().any(|own| own.store == Store::Ring))
+    }
+
+    /// Returns the written rows of all stores that a rule reads, or `None` unless they are a consistent state.
     fn settled_rows(&self, rule: &dyn Rule) -> Option<Vec<Written>> {
         let (view, design) = (self.view(), &self.blueprint().design);
-        let is_busy = self.open_operations() > 0
-            || (0..design.parts.len()).any(|part| view.part(part).has_open_requests());
-        let shards = view.part(store_with_tables(design).filter(|_| !is_busy)?.0).settled_tables()?;
+        if self.open_operations() > 0
+            || self.simulation.watcher.awaits_workers()
+            || (0..design.parts.len()).any(|part| view.part(part).has_open_requests())
+        {
+            return None;
+        }
+        let mut rows = Vec::new();
+        for store in &self.database()?.source().stores {
+            rows.extend(if store.store == Store::Ring {
+                self.rows_of_ring(store.part, rule)?
+            } else {
+                self.rows_of_shards(store.part, rule)?
+            });
+        }
+        Some(rows)
+    }
+
+    /// Returns the rows on which a ring's nodes will agree: the merge of all their cells and hints.
+    fn rows_of_ring(&self, part: usize, rule: &dyn Rule) -> Option<Vec<Written>> {
+        let (ring, keys) = (self.view().part(part), self.blueprint().traffic.keys.token_range_keys());
+        let ranges: Vec<_> = keys
+            .map(|key| Some(ring.merged_row(key)?.into_cells().unwrap_or_default()))
+            .collect::<Option<_>>()?;
+        let rows = self.database()?.written_cells(part, &ranges, wall_clock_us(self.world().now().0));
+        Some(rows.into_iter().filter(|(key, _)| rule.reads(key)).collect())
+    }
+
+    fn rows_of_shards(&self, part: usize, rule: &dyn Rule) -> Option<Vec<Written>> {
+        let shards = self.view().part(part).settled_tables()?;
         // The marks tell only how a shard differs from the initial rows, which a lost disk takes with it.
         if shards.iter().any(|(_, store)| store.schema().is_none()) {
             return None;
@@ -143,7 +175,8 @@ impl ClusterRun {
     }
 
     pub fn evaluate_rule(&self, rule: &dyn Rule) -> Result<RuleState, SqlError> {
-        let is_single = rule.is_about_single_rows();
+        // The writes to a ring have no order, so only the cells that remain of them count.
+        let is_single = rule.is_about_single_rows() && !self.has_ring_tables();
         self.when_settled(rule, |run, rows| {
             let history = run.simulation.watcher.sql.as_deref();
             let found = match (history, rows) {
@@ -202,6 +235,9 @@ impl ClusterRun {
         };
         if finds(&[], true) {
             return Some(Evidence { at: Some(SimTime::ZERO), entries: Vec::new() });
+        }
+        if self.has_ring_tables() {
+            return None;
         }
         let commits =
             requests.commits(rule, |shard, version| is_single || !self.has_lost_commit(shard, version));

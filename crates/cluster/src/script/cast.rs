@@ -6,10 +6,8 @@ use faultline_scenario::design::Content;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::schema::{PayloadBytes, Scenario};
 use faultline_scenario::script::{Label, Request as Asked, Script, Verb};
-use faultline_tables::catalog::Catalog;
 use faultline_workload::client::ScriptedRequest;
 use faultline_workload::operation::{KeyId, Operand, OperationId, OperationKind, Precondition, Request};
-use std::sync::Arc;
 
 /// Maximum number of rows that a scripted range query returns.
 const RANGE_ROWS_MAX: u32 = 1_000;
@@ -20,7 +18,6 @@ pub struct Cast {
     pub keys: Vec<(Label, KeyId)>,
     pub clients: Vec<(Label, NodeId)>,
     payload_bytes: u32,
-    pub(super) catalog: Option<Arc<Catalog>>,
 }
 
 /// Which side checks a write's precondition and performs additions: the store or the client.
@@ -56,7 +53,7 @@ impl Cast {
             players.filter_map(|player| Some((player.label.clone(), NodeId(node(player.number)? as u16))));
         let (PayloadBytes::Constant(payload_bytes) | PayloadBytes::Uniform([payload_bytes, _])) =
             scenario.workload.payload_bytes;
-        Cast { keys, clients: clients.collect(), payload_bytes, catalog: space.shared_catalog() }
+        Cast { keys, clients: clients.collect(), payload_bytes }
     }
 
     pub fn key(&self, label: &Label) -> Option<KeyId> {
@@ -91,7 +88,7 @@ impl Cast {
             ..Request::point(id, kind, key, self.payload_bytes)
         };
         let mut request = match &asked.verb {
-            // The catalog has the plan of a statement, which has no key.
+            // A statement has no key.
             Verb::Sql(_) => return None,
             Verb::Read => Request::point(id, OperationKind::Read, key, 0),
             Verb::ReadForUpdate if checking(blueprint, key) != Checking::Store => {

@@ -11,7 +11,7 @@ use super::consensus::{self, Election, RaftSummary, Turn};
 use super::gate::{Gate, Read};
 use super::holdings::{self, Holding, SortedHoldings, StorageState};
 use super::moment::{Answer, Moment, NodeState, Passage, ProcessState, ScriptEvent, UnderWay};
-use super::payload::{PayloadReader, is_of_table};
+use super::payload::PayloadReader;
 use super::statements::OpenStatement;
 use crate::building::view::ClusterView;
 use crate::measuring::simulation::Simulation;
@@ -92,18 +92,9 @@ impl Observer {
         }
     }
 
-    /// Begins to follow a statement, and to watch rows that it writes.
-    pub fn follow(&mut self, simulation: &Simulation, statement: OpenStatement, written: &[KeyId]) {
-        if simulation.watcher.sql.is_some() {
-            self.reader.watch_statement(statement.ids.clone());
-        }
+    pub fn follow(&mut self, statement: OpenStatement) {
+        self.reader.watch_statement(statement.ids.clone());
         self.statements.push(statement);
-        written.iter().for_each(|key| self.reader.watch(*key, true));
-        for node in simulation.world().node_ids().filter(|_| !written.is_empty()) {
-            self.bookmarks[node.index()].clear();
-            let holdings = self.holdings_of(simulation, node);
-            Rc::make_mut(&mut self.nodes[node.index()]).holdings = holdings;
-        }
     }
 
     /// Records an event if checkers have found more lost writes since the last call.
@@ -223,9 +214,6 @@ impl Observer {
     }
 
     fn see_send(&mut self, simulation: &mut Simulation, (from, to): (NodeId, NodeId), message: &Message) {
-        if let Some(key) = self.statements.iter().find_map(|statement| statement.key_in(message)) {
-            self.reader.watch(key, false);
-        }
         let payload = self.reader.read_sent(simulation.view(), (from, to), message);
         if from == to {
             return;
@@ -283,15 +271,12 @@ impl Observer {
     }
 
     fn on_output(&mut self, node: NodeId, output: Output, is_stale: bool) {
-        let mut statements = self.statements.iter_mut().enumerate();
+        let mut statements = self.statements.iter().enumerate();
         if let Some((place, answer)) =
-            statements.find_map(|(place, own)| Some((place, own.take(node, &output, is_stale)?)))
+            statements.find_map(|(place, own)| Some((place, own.answer_in(node, &output)?)))
         {
-            if let Some(answer) = answer {
-                self.statements.remove(place);
-                self.happenings.push(ScriptEvent::Answered { client: node, answer });
-            }
-            return;
+            self.statements.remove(place);
+            return self.happenings.push(ScriptEvent::Answered { client: node, answer });
         }
         let focus = &self.reader.focus;
         let happening = match output {
@@ -359,10 +344,6 @@ impl Observer {
             .keys
             .iter()
             .flat_map(|key| holdings::of_node(simulation.view(), node, *key))
-            // A table's row exists before anything is written to it.
-            .filter(|holding| {
-                holding.keeping != StorageState::Absent || !is_of_table(simulation.view(), holding.key)
-            })
             .collect()
     }
 

@@ -3,16 +3,14 @@
 use super::gate::Filter;
 use super::moment::{Passage, ScriptEvent, UnderWay};
 use super::runner::{Open, Runner};
-use super::statements::{OpenStatement, StatementResult};
+use super::statements::OpenStatement;
 use crate::measuring::simulation::Simulation;
 use crate::message::Control;
 use faultline_engine::SimDuration;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::script::{Action, Label, Lifted, Messages, Request, Step, Verb};
-use faultline_tables::catalog::Catalog;
 use faultline_workload::client::ScriptedRequest;
-use faultline_workload::operation::{Cause, Outcome};
 use std::rc::Rc;
 
 impl Runner {
@@ -67,20 +65,14 @@ impl Runner {
         let process = simulation.view().node(client).client()?;
         let id = process.next_id;
         let traffic = std::rc::Rc::clone(&simulation.blueprint().traffic);
-        let request = match traffic.keys.catalog().zip(asked.statement()) {
-            _ if let Some((database, _)) = traffic.keys.database().zip(asked.statement()) => {
+        let request = match traffic.keys.database().zip(asked.statement()) {
+            Some((database, _)) => {
                 let later = self.script.statements().filter(|(own, _)| *own >= step).count();
                 let index = database.source().requests.len() - later;
                 let (open, request) =
                     OpenStatement::of_request(index, database.steps(index)?.len(), (client, id));
                 simulation.watcher.sql.as_mut()?.results.get_or_insert_default();
-                self.observer.follow(simulation, open, &[]);
-                request
-            }
-            Some((catalog, _)) => {
-                let (open, request, written) =
-                    OpenStatement::new(catalog, self.plan_of(catalog, step)?, (client, id));
-                self.observer.follow(simulation, open, &written);
+                self.observer.follow(open);
                 request
             }
             None => {
@@ -92,19 +84,6 @@ impl Runner {
         self.open.push(Open { step, client, id, is_blocked: false, is_locked: false, was_blocked: false });
         self.observer.send_control(simulation, client, Control::Scripted(request));
         Some(())
-    }
-
-    /// Returns the index of the plan of an `sql` step.
-    fn plan_of(&self, catalog: &Catalog, step: usize) -> Option<usize> {
-        Some(catalog.requests.len() + self.script.statements().position(|(own, _)| own == step)?)
-    }
-
-    /// Returns what an `sql` step on tables without rows has returned or written.
-    pub(crate) fn planned_result(&self, step: usize) -> Option<StatementResult> {
-        let (catalog, answer) = (self.cast.catalog.as_deref()?, self.results[step].answer.as_ref()?);
-        let has_succeeded = matches!(answer.done.outcome, Outcome::Ok | Outcome::Failed(Cause::NoSuchRow));
-        let plan = self.plan_of(catalog, step).filter(|_| has_succeeded)?;
-        Some(StatementResult::of(catalog, plan, answer))
     }
 
     /// Returns the key label of a request. Begin, commit and abort use the key of the client's nearest

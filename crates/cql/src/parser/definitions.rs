@@ -81,14 +81,16 @@ impl Parser<'_> {
 
     fn table_definition(&mut self) -> Result<TableDefinition> {
         let (name, mut columns, mut keys) = (self.name()?, Vec::new(), Vec::new());
+        let (mut shard_key, mut indexed) = (Vec::new(), Vec::new());
         self.expect_sign(&Token::LParen)?;
         while *self.peek() != Token::RParen {
             if self.eat("PRIMARY KEY") {
                 keys.push(self.primary_key()?);
-            } else {
+            } else if !self.table_constraint(&mut shard_key, &mut indexed)? {
                 let column = self.column_definition()?;
                 if self.eat("PRIMARY KEY") {
                     keys.push((vec![column.name.clone()], Vec::new()));
+                    self.column_constraints(&column.name)?;
                 }
                 columns.push(column);
             }
@@ -97,9 +99,17 @@ impl Parser<'_> {
             }
         }
         self.expect_sign(&Token::RParen)?;
-        let Ok([(partition_key, clustering)]) = <[_; 1]>::try_from(keys) else {
+        let Ok([(mut partition_key, mut clustering)]) = <[_; 1]>::try_from(keys) else {
             refuse!("The table {name} needs exactly one PRIMARY KEY");
         };
+        if !shard_key.is_empty() {
+            clustering = [partition_key, clustering]
+                .concat()
+                .into_iter()
+                .filter(|own| !shard_key.contains(own))
+                .collect();
+            partition_key = shard_key;
+        }
         let (mut order, mut options) = (Vec::new(), Vec::new());
         let mut has_more = self.eat("WITH");
         while has_more {
@@ -110,7 +120,7 @@ impl Parser<'_> {
             }
             has_more = self.eat("AND");
         }
-        Ok(TableDefinition { name, columns, partition_key, clustering, order, options })
+        Ok(TableDefinition { name, columns, partition_key, clustering, order, options, indexed })
     }
 
     /// Parses the columns of the partition key, and the clustering columns.
@@ -130,6 +140,7 @@ impl Parser<'_> {
             kind: self.data_type()?,
             is_static: self.eat("STATIC"),
         };
+        self.column_constraints(&column.name)?;
         self.refuse_any("In CQL, ", &["NOT NULL", "DEFAULT", "UNIQUE", "REFERENCES", "MASKED"])?;
         Ok(column)
     }
@@ -143,6 +154,10 @@ impl Parser<'_> {
             "default_time_to_live" => Some(TableOption::DefaultTtl { seconds: self.seconds(&option)? }),
             "gc_grace_seconds" => Some(TableOption::Grace { seconds: self.seconds(&option)? }),
             "comment" => self.term().map(|_| None)?,
+            _ if self.catalog.is_some() => {
+                self.remarks.skipped.push("a table option that the ring's settings decide".to_string());
+                self.term().map(|_| None)?
+            }
             _ => refuse!(
                 "The table option {option} is not supported. The ring's settings decide how tables are stored"
             ),
@@ -204,6 +219,11 @@ impl Parser<'_> {
             }
             _ => refuse!("Custom indexes are not supported, except USING 'sai'"),
         };
+        if self.catalog.is_some() && self.eat("WITH OPTIONS") {
+            self.remarks.skipped.push("the options of an index".to_string());
+            self.expect_sign(&Token::Eq)?;
+            self.term()?;
+        }
         self.refuse_any("An index ", &["WITH OPTIONS"])?;
         Ok(Change::CreateIndex { name, table, column, target, is_sai })
     }

@@ -1,10 +1,12 @@
 //! Parses CQL with the tokenizer and the cursor of `sqlparser`, whose grammar has none of CQL's clauses.
 
 mod definitions;
+mod sql_clauses;
 mod statements;
 mod terms;
 
-use crate::syntax::{Command, Name};
+use crate::catalog::Catalog;
+use crate::syntax::{Command, Name, Statement};
 use crate::{Result, refuse};
 use faultline_cells::statement::refusal;
 use sqlparser::dialect::{Dialect, SnowflakeDialect};
@@ -39,7 +41,7 @@ impl Dialect for Cql {
     }
 
     fn is_delimited_identifier_start(&self, letter: char) -> bool {
-        letter == '"'
+        letter == '"' || letter == '`'
     }
 }
 
@@ -48,23 +50,50 @@ struct Parser<'p> {
     /// The keyspace of names without one.
     keyspace: &'p str,
     depth: usize,
+    /// The tables so far, if the statement is one of a scenario. It can then have parameters and some of SQL's clauses.
+    catalog: Option<&'p Catalog>,
+    remarks: Remarks,
+}
+
+/// The clauses of a scenario's statement that a ring does not act on.
+#[derive(Default)]
+pub(crate) struct Remarks {
+    pub skipped: Vec<String>,
+    pub references: Vec<(String, String, Option<String>)>,
+    pub unique: Vec<String>,
 }
 
 /// Parses one statement, with or without its semicolon.
 pub(crate) fn parse(text: &str, keyspace: &str) -> Result<Command> {
+    let mut parser = parser_of(text, keyspace, None)?;
+    let command = parser.command()?;
+    parser.end().map(|()| command)
+}
+
+/// Parses a statement of a scenario's tables or requests. It gives none if all of it is skipped.
+pub(crate) fn parse_for_scenario(text: &str, catalog: &Catalog) -> Result<(Option<Statement>, Remarks)> {
+    let mut parser = parser_of(text, "", Some(catalog))?;
+    if parser.skips_statement() {
+        return Ok((None, parser.remarks));
+    }
+    let Command::Statement(statement) = parser.command()? else {
+        refuse!("CONSISTENCY cannot stand here. The ring's settings r and w decide it")
+    };
+    parser.end().map(|()| (Some(*statement), parser.remarks))
+}
+
+fn parser_of<'p>(text: &str, keyspace: &'p str, catalog: Option<&'p Catalog>) -> Result<Parser<'p>> {
     if text.len() > TEXT_BYTES_MAX {
         refuse!("The statement is longer than {TEXT_BYTES_MAX} bytes. Split it into several");
     }
     let tokens =
         Tokenizer::new(&Cql, text).tokenize().map_err(|error| refusal(format!("Syntax error: {error}")))?;
-    let tokens = sqlparser::parser::Parser::new(&Cql).with_tokens(adapted(&tokens));
-    let mut parser = Parser { tokens, keyspace, depth: 0 };
-    let command = parser.command()?;
-    parser.eat_sign(&Token::SemiColon);
-    if *parser.peek() != Token::EOF {
-        return parser.expected("the end of the statement");
+    let mut tokens = adapted(&tokens);
+    if catalog.is_some() {
+        sql_clauses::remove_alias(&mut tokens);
     }
-    Ok(command)
+    let tokens = sqlparser::parser::Parser::new(&Cql).with_tokens(tokens);
+    Ok(Parser { tokens, keyspace, depth: 0, catalog, remarks: Remarks::default() })
 }
 
 /// Joins the pieces of each UUID into one token, and splits the `>>` that ends nested types.
@@ -101,6 +130,11 @@ fn leading_uuid(tokens: &[Token]) -> Option<(String, usize)> {
 }
 
 impl Parser<'_> {
+    fn end(&mut self) -> Result<()> {
+        self.eat_sign(&Token::SemiColon);
+        if *self.peek() == Token::EOF { Ok(()) } else { self.expected("the end of the statement") }
+    }
+
     fn peek(&self) -> &Token {
         self.peek_at(0)
     }
@@ -169,7 +203,10 @@ impl Parser<'_> {
     fn name(&mut self) -> Result<Name> {
         let first = self.identifier()?;
         if self.eat_sign(&Token::Period) {
-            return Ok(Name { keyspace: first, name: self.identifier()? });
+            return Ok(Name {
+                keyspace: if self.catalog.is_some() { String::new() } else { first },
+                name: self.identifier()?,
+            });
         }
         Ok(Name { keyspace: self.keyspace.to_string(), name: first })
     }

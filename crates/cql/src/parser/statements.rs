@@ -143,7 +143,7 @@ impl Parser<'_> {
         self.expect("INTO")?;
         let table = self.name()?;
         self.refuse_any("INSERT ", &["JSON"])?;
-        let columns = self.parenthesized(Self::identifier)?;
+        let columns = self.all_columns(&table)?.map_or_else(|| self.parenthesized(Self::identifier), Ok)?;
         self.expect("VALUES")?;
         let values = self.parenthesized(Self::term)?;
         if columns.len() != values.len() {

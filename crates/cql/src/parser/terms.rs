@@ -64,6 +64,12 @@ impl Parser<'_> {
             Token::LBracket => Term::List(self.list_until(&Token::RBracket, Self::term)?),
             Token::LParen => Term::Tuple(self.list_until(&Token::RParen, Self::term)?),
             Token::LBrace => self.braces()?,
+            Token::Placeholder(name)
+                if let (Some(_), Some(Ok(place))) =
+                    (self.catalog, name.strip_prefix('$').map(str::parse)) =>
+            {
+                Term::Parameter(place)
+            }
             Token::Placeholder(_) | Token::Question | Token::Colon => {
                 refuse!("Bind markers are not supported. Write the value into the statement")
             }
@@ -121,15 +127,24 @@ impl Parser<'_> {
     }
 
     pub(super) fn relations(&mut self) -> Result<Vec<Relation>> {
-        let relations = self.conjunction(Self::relation)?;
+        let relations = self.conjunction(Self::relation_or_range)?.concat();
         if self.sees("OR") {
             refuse!("Syntax error: CQL has no OR. Use IN, or one statement for each case");
         }
         Ok(relations)
     }
 
-    fn relation(&mut self) -> Result<Relation> {
+    fn relation_or_range(&mut self) -> Result<Vec<Relation>> {
         let left = self.operand()?;
+        if self.catalog.is_none() || !self.eat("BETWEEN") {
+            return Ok(vec![self.relation(left)?]);
+        }
+        let lower = Relation { left: left.clone(), operator: Operator::AtLeast, values: vec![self.term()?] };
+        self.expect("AND")?;
+        Ok(vec![lower, Relation { left, operator: Operator::AtMost, values: vec![self.term()?] }])
+    }
+
+    fn relation(&mut self, left: Term) -> Result<Relation> {
         if self.eat("IN") {
             self.expect_sign(&Token::LParen)?;
             return Ok(Relation {
@@ -161,7 +176,10 @@ impl Parser<'_> {
         let Some(generic) = ["set", "list", "map", "tuple", "frozen"].into_iter().find(|word| self.eat(word))
         else {
             let name = self.name()?;
-            return Ok(Type::native(&name.name).unwrap_or(Type::Named(name)));
+            return Ok(self
+                .sql_type(&name)
+                .or_else(|| Type::native(&name.name))
+                .unwrap_or(Type::Named(name)));
         };
         self.expect_sign(&Token::Lt)?;
         let parts = self.nested(|parser| parser.list_until(&Token::Gt, Self::data_type))?;

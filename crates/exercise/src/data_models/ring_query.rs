@@ -1,4 +1,4 @@
-//! Which queries does a ring accept without `ALLOW FILTERING`? The simulator's planner decides, and gives the reasons.
+//! Which queries does a ring accept without `ALLOW FILTERING`? The simulator's CQL engine decides, and gives the reasons.
 //!
 //! Level 1 has one partition key column and one clustering column. Level 2 has two of each, and `IN`. Level 3 adds
 //! `ORDER BY` and a clustering order.
@@ -8,9 +8,8 @@ use crate::answer::Choice;
 use crate::diagram::WIDTH_MAX;
 use crate::notation::joined;
 use crate::{Diagram, Dice, Exercise, Field, Kind, Level};
-use faultline_query::{plan_request, read_tables};
-use faultline_tables::data::{Data, Scale};
-use faultline_tables::schema::Store;
+use faultline_query::{read_tables, with_request};
+use faultline_tables::database::StoreSource;
 use faultline_texts::text;
 use serde_json::json;
 
@@ -126,8 +125,8 @@ impl Query {
 
 fn generate(level: Level, dice: &mut Dice) -> Exercise {
     let table = Table::draw(level, dice);
-    let declared = read_tables(&table.lines().join("\n"), Store::Ring).expect("the generated table is valid");
-    let data = Data::new(declared.schema, Scale(1));
+    let database =
+        read_tables(StoreSource::ring(&table.lines().join("\n"))).expect("the generated table is valid");
     let mut is_accepted = [true, false, dice.percent(50), dice.percent(50)];
     dice.shuffle(&mut is_accepted);
     let (mut queries, mut explanation) = (Vec::<Query>::new(), Vec::new());
@@ -138,12 +137,13 @@ fn generate(level: Level, dice: &mut Dice) -> Exercise {
             if query.conditions.is_empty() || !is_new {
                 return None;
             }
-            let refusal = plan_request(&data, &[format!("SELECT * FROM sales {}", query.clauses())]).err();
+            let refusal =
+                with_request(database.source(), &[format!("SELECT * FROM sales {}", query.clauses())]).err();
             (refusal.is_none() == is_accepted).then_some((query, refusal))
         });
         let clauses = query.clauses();
         explanation.push(match refusal {
-            Some((_, error)) => {
+            Some(error) => {
                 text!("exercise.ring-query.refused", clauses, why = error.message.replace('`', ""))
             }
             None if query.order.is_empty() => text!("exercise.ring-query.accepted", clauses),

@@ -4,44 +4,33 @@ use super::{Application, Step, Task};
 use crate::message::{FrontHost, FrontMessage, FrontTimer};
 use crate::settings::Caching;
 use faultline_engine::{Context, NodeId, SimDuration};
-use faultline_workload::operation::{
-    Cell, OperationId, OperationKind, Request, Response, Selected, ServedBy,
-};
-use faultline_workload::statements::CacheableQuery;
+use faultline_workload::operation::{Cell, KeyId, OperationId, OperationKind, Request, Response, ServedBy};
 
 impl Application {
     /// Returns the cache node that a task's current step addresses, if it is a cache step.
     pub(super) fn cache_node(&self, task: &Task) -> Option<NodeId> {
         let (Step::CacheLookup(cache) | Step::CacheUpdate(cache)) = task.step else { return None };
-        Some(self.settings.caches().nth(cache.into())?.nodes.of(task.request.key))
-    }
-
-    /// Returns a request as a query that this service's caches can answer, if it is one.
-    pub(super) fn cacheable_query(&self, request: &Request) -> Option<CacheableQuery<'_>> {
-        let catalog = self.settings.data.catalog()?;
-        self.caches_of(request.key).next()?;
-        CacheableQuery::of(catalog, request)
+        Some(self.settings.caches().nth(cache.into())?.nodes.of(task.cache_key()))
     }
 
     /// Stores a read's result in the caches with an index below `before`, without waiting for confirmation.
     pub(super) fn fill_caches<P: FrontHost>(
         &self,
         read: &Request,
-        found: &Response,
+        key: KeyId,
+        cell: Cell,
         before: u8,
         ctx: &mut Context<P>,
     ) {
-        let (Request { id, key, .. }, cell) =
-            (*read, Cell { content: found.result, bytes: found.bytes, count: 0 });
-        for (_, cache) in self.caches_of(key).filter(|(place, _)| *place < before) {
-            ctx.send(cache.nodes.of(key), FrontMessage::Put { id, key, cell });
+        for (_, cache) in self.caches_of(read.key).filter(|(place, _)| *place < before) {
+            ctx.send(cache.nodes.of(key), FrontMessage::Put { id: read.id, key, cell });
         }
     }
 
     /// Builds the message that updates a cache after a write: a put for write-through, otherwise an
     /// invalidation.
     pub(super) fn cache_update(&self, task: &Task, cache: u8) -> FrontMessage {
-        let Request { id, key, bytes, .. } = task.request;
+        let (Request { id, bytes, .. }, key) = (task.request, task.cache_key());
         let through = self
             .settings
             .caches()
@@ -128,19 +117,24 @@ impl Application {
                 if let Some(Step::CacheLookup(cache)) = self.step_at(id, from) =>
             {
                 self.forget_look_up(id);
-                let Some(&Task { request, .. }) = self.tasks.get(id.0) else { return };
+                let Some(&task @ Task { request, .. }) = self.tasks.get(id.0) else { return };
                 match cell.filter(|cell| cell.content.version >= request.after) {
                     Some(cell) => {
                         self.hits += 1;
-                        let response = Response::ok(id, cell.content, cell.bytes);
-                        self.fill_caches(&request, &response, cache, ctx);
-                        let response = Response { served_by: ServedBy::Cache, ..response };
-                        let rows = self.cacheable_query(&request).map(|query| query.reply(cell.content));
-                        let result = if rows.is_some() { Default::default() } else { cell.content };
-                        let response = Response { result, ..response };
-                        self.selected = rows.map(|rows| Selected { response, rows: rows.into() });
+                        self.fill_caches(
+                            &request,
+                            task.cache_key(),
+                            Cell { count: task.row.map_or(0, |_| cell.count), ..cell },
+                            cache,
+                            ctx,
+                        );
+                        let response = Response {
+                            served_by: ServedBy::Cache,
+                            ..Response::ok(id, cell.content, cell.bytes)
+                        };
+                        self.answered = task.row.and_then(|_| self.cached_answer(response, cell));
                         self.finish(id, response, ctx);
-                        self.selected = None;
+                        self.answered = None;
                     }
                     None => self.without_cache(id, ctx),
                 }

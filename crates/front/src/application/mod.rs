@@ -21,8 +21,8 @@
 //! commits by itself, and a failure makes the service take the earlier ones back (compensation). The log of its sagas is on
 //! the service's own disk.
 //!
-//! For a request of SQL statements, the service joins tables that are on different shards, with one query for each row. It
-//! also writes global indexes and copied columns, after the row itself.
+//! For a request of SQL or CQL statements, the service writes the copies of a row after the row itself. A cache answers its
+//! queries for one row by the primary key. A service in front of another one passes such a request on.
 //!
 //! A service can consult other services before it begins, and tell a queue, a log, a search index or a provider of each write
 //! afterwards. It makes these calls in turn or at once. If it dies between the store and these calls, the others never hear of the
@@ -54,7 +54,6 @@ mod routing;
 mod saga;
 mod sides;
 mod sql;
-mod statements;
 mod timers;
 
 pub(super) use publishing::logged;
@@ -74,7 +73,8 @@ use faultline_engine::custody::Report;
 use faultline_engine::table::Table;
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, Stream, Ticket};
 use faultline_workload::operation::{
-    Cause, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response, Selected, ServedBy,
+    Cause, Cell, KeyId, Operand, OperationId, OperationKind, Outcome, Precondition, Request, Response,
+    Selected, ServedBy,
 };
 use faultline_workload::route::{Route, Topology};
 use faultline_workload::statement::{Answered, Statement};
@@ -127,6 +127,8 @@ struct Task {
     /// The log or queue for which this process has reported the write as an event for aggregation, if any.
     offered_to: Option<NodeId>,
     sub_count: u8,
+    /// The key under which caches keep the row of a statement.
+    row: Option<KeyId>,
 }
 
 impl Task {
@@ -145,7 +147,12 @@ impl Task {
             fork: None,
             offered_to: None,
             sub_count: 0,
+            row: None,
         }
+    }
+
+    fn cache_key(&self) -> KeyId {
+        self.row.unwrap_or(self.request.key)
     }
 }
 
@@ -171,7 +178,7 @@ pub struct Application {
     /// no task.
     paused: usize,
     pins: BTreeMap<TransactionId, pins::Pin>,
-    /// The write batches to send in place of a commit, keyed by the commit's operation ID.
+    /// The write batches to send in place of a commit, and the requests of statements to pass on, by their operation IDs.
     batches: BTreeMap<OperationId, Steps>,
     backlog: Backlog,
     searchers_in_front: usize,
@@ -247,7 +254,7 @@ impl Application {
             called: settings.callees.iter().enumerate().map(called).collect(),
             calls: PendingTable::new(
                 settings.timeout,
-                settings.in_flight_max * (statements::WRITES_AT_ONCE + STEPS_MAX * settings.sides.len()),
+                settings.in_flight_max * (2 + STEPS_MAX * settings.sides.len()),
             ),
             look_ups: PendingTable::new(settings.cache_timeout, settings.in_flight_max),
             budget: RetryBudget::default(),
@@ -332,9 +339,7 @@ impl Application {
         self.earn_retries();
         let step = match self.index_for(&request).filter(|_| program.is_none()) {
             Some(index) => Step::Call(index as u8),
-            None if is_plain_read(&request) || self.cacheable_query(&request).is_some() => {
-                self.next_cache_lookup(&request, 0)
-            }
+            None if is_plain_read(&request) => self.next_cache_lookup(&request, 0),
             None => self.first_call(&request),
         };
         if request.is_write() {
@@ -360,7 +365,7 @@ impl Application {
         let Some(task) = self.tasks.get(id.0) else { return };
         match task.step {
             Step::CacheLookup(_) => {
-                let key = task.request.key;
+                let key = task.cache_key();
                 self.ask_cache(id, FrontMessage::Get { id, key }, ctx);
             }
             Step::CacheUpdate(cache) => {
@@ -409,7 +414,7 @@ impl Application {
             self.failed(id, Outcome::Failed(Cause::CircuitOpen), ctx);
             return;
         }
-        let endpoint = called.route.pick(task.request.key, task.request.needs_primary(), now);
+        let endpoint = called.route.pick(task.request.routing_key(), task.request.needs_primary(), now);
         self.connect(id, (place, endpoint), ctx);
     }
 
@@ -542,18 +547,21 @@ impl Application {
     ) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         task.call = None;
-        let request = task.request;
+        let (request, row) = (task.request, task.row);
         if task.fork.is_some() || response.served_by == ServedBy::Index {
             return self.finish(id, response, ctx);
         }
         if !request.is_write() || request.transaction.is_some() {
             if is_plain_read(&request) && response.served_by.has_row() {
-                self.fill_caches(&request, &response, u8::MAX, ctx);
-            } else if let Some(selected) = &self.selected
-                && let Some(query) = self.cacheable_query(&request)
-            {
-                let found = Response { result: query.content(&selected.rows), ..response };
-                self.fill_caches(&request, &found, u8::MAX, ctx);
+                self.fill_caches(
+                    &request,
+                    request.key,
+                    Cell { content: response.result, bytes: response.bytes, count: 0 },
+                    u8::MAX,
+                    ctx,
+                );
+            } else if let Some(row) = row {
+                self.cache_answer(&request, row, ctx);
             }
             self.finish(id, response, ctx);
             return;
@@ -588,7 +596,9 @@ impl Application {
     fn failed<P: FrontHost>(&mut self, id: OperationId, outcome: Outcome, ctx: &mut Context<P>) {
         let Some(task) = self.tasks.get_mut(id.0) else { return };
         task.call = None;
-        let is_write = task.request.is_write() || task.request.kind == OperationKind::Execute;
+        let is_write = task.request.is_write()
+            || task.request.kind == OperationKind::Execute
+            || self.batches.get(&id).is_some_and(Steps::has_writes);
         task.may_be_done |= is_write && matches!(outcome, Outcome::Unknown(_));
         if let Some(retries) = &self.settings.retries
             && task.request.transaction.is_none()
@@ -621,11 +631,11 @@ impl Application {
         if let Some(fork) = task.fork {
             return self.side_call_ended(fork, response.outcome, ctx);
         }
-        self.batches.remove(&id);
+        let passed_on = self.batches.remove(&id).filter(|steps| steps.sql().is_some());
         let stepped = self.stepped.take_if(|stepped| stepped.id() == id);
         if let Some(program) = task.program {
             if self.sql_requests.contains_key(&program) {
-                return self.sql_call_ended(program, &task.request, response, ctx);
+                return self.sql_call_ended(program, &task, response, ctx);
             }
             let only = [response];
             return self.call_ended(
@@ -645,7 +655,11 @@ impl Application {
                     _ => Reply::One(response),
                 };
                 let is_told = notifies && task.request.transaction.is_none();
-                let done = if is_told { self.events(&[task.request], &[response]) } else { Vec::new() };
+                let done = match passed_on {
+                    Some(steps) if notifies && response.outcome.is_ok() => self.events_of_passed(&steps),
+                    _ if is_told => self.events(&[task.request], &[response]),
+                    _ => Vec::new(),
+                };
                 self.reply(id, (task.client, reply), &done, ctx);
             }
             Some(Next::Answer(client, steps, stepped)) => {

@@ -8,7 +8,6 @@
 use super::lease::Leases;
 use super::saga::Saga;
 use super::sides::Reply;
-use super::statements::Statements;
 use super::{Application, Step};
 use crate::message::{FrontEvent, FrontHost, FrontTimer};
 use crate::settings::Semantics;
@@ -59,8 +58,6 @@ pub struct Execution {
     pub(super) has_effect: bool,
     pub(super) saga: Saga,
     pub(super) leases: Leases,
-    /// The progress of a request that consists of statements.
-    pub(super) statements: Option<Statements>,
 }
 
 impl Execution {
@@ -216,10 +213,7 @@ impl Application {
         if self.executions.contains_key(&id) {
             return;
         }
-        let is_of_tables =
-            self.settings.data.catalog().is_some_and(|catalog| catalog.keys().contains(&steps.0[0].key));
         let execution = Execution {
-            statements: is_of_tables.then(Statements::default),
             client,
             steps,
             program,
@@ -262,9 +256,6 @@ impl Application {
             let (verb, operation) = (instruction.verb, execution.operation());
             let sum = instruction.value.as_ref().map_or(0, |sum| execution.value(sum));
             match verb {
-                Verb::Read | Verb::Write if execution.statements.is_some() && execution.open.is_none() => {
-                    return self.send_statement_calls(id, ctx);
-                }
                 _ if instruction.is_compensation && !execution.saga.is_compensating() => {}
                 Verb::Require(ordering, is_wanted) if (sum.cmp(&0) == ordering) == is_wanted => {}
                 Verb::Require(..) => return self.reject(id, Cause::RequirementFailed, ctx),
@@ -365,9 +356,6 @@ impl Application {
         if execution.instruction().is_some_and(|own| matches!(own.verb, Verb::Lock { .. } | Verb::Unlock)) {
             return self.lock_call_ended(id, request, response, ctx);
         }
-        if execution.statements.is_some() && execution.open.is_none() {
-            return self.statement_call_ended(id, request, response, ctx);
-        }
         if response.outcome == Outcome::Failed(Cause::StaleToken) {
             ctx.output(FrontEvent::TokenRefused { service: ctx.id(), token: request.after });
         }
@@ -386,10 +374,6 @@ impl Application {
                     return self.saga_wrote(id, ctx);
                 }
                 execution.next += usize::from(request.id == execution.operation().id);
-                self.advance(id, ctx);
-            }
-            (_, Outcome::Failed(Cause::NoSuchRow)) if execution.statements.is_some() => {
-                execution.next += 1;
                 self.advance(id, ctx);
             }
             (_, Outcome::Failed(Cause::DuplicateKey)) if request.precondition == Precondition::KeyIsNew => {
@@ -546,11 +530,7 @@ impl Application {
         };
         let done =
             if self.notifies() { self.events(&execution.steps.0, &execution.answers) } else { Vec::new() };
-        let result =
-            execution.statements.map(|own| own.work(&execution.steps, &execution.answers).into_result());
-        execution
-            .answers
-            .push(Response { result: result.unwrap_or_default(), ..Response::ended(id, outcome) });
+        execution.answers.push(Response::ended(id, outcome));
         self.reply(id, (execution.client, Reply::Stepped(Stepped(execution.answers.into()))), &done, ctx);
     }
 }

@@ -1,9 +1,9 @@
 //! Chooses the next step of a request: which cache, index, store or log gets it.
 
 use super::{Application, Step, is_plain_read};
-use crate::settings::CacheWay;
+use crate::settings::{CacheWay, Caching};
 use faultline_engine::random::mix;
-use faultline_workload::operation::{KeyId, OperationId, Request};
+use faultline_workload::operation::{KeyId, OperationId, OperationKind, Request};
 
 impl Application {
     /// Sets how many services with a search index a read can pass before this one. They have answered the reads
@@ -55,10 +55,18 @@ impl Application {
         Some(Step::Call(place as u8))
     }
 
+    fn is_of_table(&self, key: KeyId) -> bool {
+        self.settings.data.tables().is_some_and(|tables| tables.table_keys.contains(&key))
+    }
+
     pub(super) fn first_call(&self, request: &Request) -> Step {
         let kind = self.settings.data.of(request.key);
         match self.settings.logs().position(|log| request.is_write() && log.carried.has(kind)) {
             Some(log) => Step::Publish(log as u8),
+            None if request.kind == OperationKind::Execute => {
+                let as_write = || self.next_call(&Request { kind: OperationKind::Write, ..*request }, 0);
+                self.next_call(request, 0).or_else(as_write).unwrap_or(Step::Answer)
+            }
             None => self.next_call(request, 0).unwrap_or(Step::Answer),
         }
     }
@@ -78,8 +86,10 @@ impl Application {
 
     /// Returns the next cache to update after a write, starting at index `from`.
     pub(super) fn next_cache_update(&self, key: KeyId, from: u8) -> Option<Step> {
-        let (place, _) =
-            self.caches_of(key).find(|(place, cache)| *place >= from && cache.caching.tells())?;
+        let (place, _) = self.caches_of(key).find(|(place, cache)| {
+            *place >= from
+                && (cache.caching.tells() || cache.caching == Caching::WriteBehind && self.is_of_table(key))
+        })?;
         (!self.is_counted(key)).then_some(Step::CacheUpdate(place))
     }
 }

@@ -29,8 +29,8 @@
 //!
 //! A worker can write an event to a store, a search index, another log or queue, a service or a provider. It can remove the row from
 //! a cache or a CDN. In a store that has the last word on other rows, it writes rows of its own, such as a thumbnail, or one row for each
-//! follower (fan-out). In a store with declared tables, it writes the row's entries in global indexes and its copies, so that the
-//! request need not wait for them.
+//! follower (fan-out). In a store with tables, it runs a queued statement, or writes a row's entries in global indexes and its
+//! copies, so that the request need not wait for them.
 //!
 //! Before it writes, a worker can ask a service or a store. It can also ask a cache whether the event was done before, and drop it
 //! if so. It tells the cache when it has done an event, so a crash in between still leaves a duplicate. Without an answer from a
@@ -48,7 +48,10 @@ mod group;
 mod holding;
 mod receiving;
 mod sums;
+mod tables;
 mod writing;
+
+pub use tables::TableWire;
 
 use super::feed::FeedMessage;
 use super::journal::Journal;
@@ -121,8 +124,9 @@ struct PartitionState {
     call: Option<(Ticket, u16)>,
     /// Number of successful calls to the current store, for events that need several.
     calls_done: u16,
-    /// All calls to the current store, if they write the copies of a table's row.
-    copying: Vec<Request>,
+    /// All calls to the current store, if the event is about a table, and the rows that its statements have changed.
+    table_calls: Option<tables::TableCalls>,
+    changed: Vec<faultline_rows::answer::Changed>,
     /// The event's timestamp if it is being sent to a log or queue for aggregation, and otherwise zero.
     offered_at: u64,
     /// Whether the partition's first event is running on a core or waiting for one.
@@ -141,8 +145,8 @@ pub struct Consumer {
     silent_queues: BTreeMap<NodeId, SimTime>,
     /// The route to each store, indexed like `settings.stores`.
     routes: Vec<Route>,
-    /// The part of each store whose index entries and copies this consumer writes, indexed like `settings.stores`.
-    copies_in: Vec<Option<usize>>,
+    /// Indexed like `settings.stores`. Empty in a design without tables.
+    table_wires: Vec<Option<TableWire>>,
     publishers: Publishers,
     /// The read position in each shard's binlog, if this consumer is a connector.
     tails: Vec<capture::Tail>,
@@ -175,7 +179,7 @@ impl Consumer {
         Consumer {
             fetcher: Fetcher::new(0),
             publishers: Publishers::new(settings.logs(), node, u8::from(writes_to_source)),
-            copies_in: Vec::new(),
+            table_wires: Vec::new(),
             tails: Vec::new(),
             silent_queues: BTreeMap::new(),
             parts: Table::default(),
@@ -197,12 +201,6 @@ impl Consumer {
             ended: Vec::new(),
             settings,
         }
-    }
-
-    /// Makes the worker write the index entries and copies of declared tables. `parts` has an entry for each of its
-    /// stores: the store's index among the design's parts, or `None` if it gets no copies.
-    pub fn with_copies_in(self, parts: Vec<Option<usize>>) -> Consumer {
-        Consumer { copies_in: parts, ..self }
     }
 
     /// Returns the event log that this consumer reads. Panics if its source is not a log.
@@ -497,7 +495,8 @@ impl PartitionState {
             attempt: 0,
             call: None,
             calls_done: 0,
-            copying: Vec::new(),
+            table_calls: None,
+            changed: Vec::new(),
             offered_at: 0,
             is_processing: false,
         }

@@ -1,23 +1,22 @@
 //! Writes a partition's events to the stores in order, retrying until each store has accepted each event.
 
 use super::holding::report_released;
+use super::tables::TableCalls;
 use super::{Consumer, PartitionPhase, PartitionState, TROUBLE_AFTER};
 use crate::counted::{conclude, offer};
-use crate::message::{FrontEvent, FrontHost, FrontTimer, FrontToken};
+use crate::message::{FrontEvent, FrontHost, FrontMessage, FrontTimer, FrontToken};
 use crate::publishers::Published;
 use crate::settings::{CommitPolicy, ConsumerSettings, Delivery, Source};
-use faultline_engine::custody::Report;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime};
 use faultline_event_log::message::LogTimer;
 use faultline_event_log::producer::DeliveryOutcome;
-use faultline_workload::operation::{Cause, OperationId, Outcome, Request, Response};
-use faultline_workload::statements::deferred_calls;
+use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome, Request, Response};
 
 impl PartitionState {
     /// Returns the next request to the current store for an event.
     fn request(&self, settings: &ConsumerSettings, event: Request) -> Request {
-        let copying = self.copying.get(usize::from(self.calls_done)).copied();
-        copying.unwrap_or_else(|| settings.request_for(self.store, event, self.calls_done))
+        self.table_request(settings, &event)
+            .unwrap_or_else(|| settings.request_for(self.store, event, self.calls_done))
     }
 }
 
@@ -36,6 +35,7 @@ impl Consumer {
         }
         (part.stage, part.store, part.attempt, part.calls_done, part.offered_at) =
             (PartitionPhase::Writing, 0, 0, 0, 0);
+        part.changed.clear();
         let Some(event) = part.events.front_mut() else { return };
         // In a loop, another partition may be at work on an event with the same number.
         while self.under_way.get(event.id.0).is_some_and(|other| *other != partition) {
@@ -86,26 +86,13 @@ impl Consumer {
             return self.store_failed(partition, Outcome::Failed(Cause::ServerError), ctx);
         }
         if part.calls_done == 0 {
-            part.copying.clear();
-            if let Some(catalog) =
-                settings.data.catalog().filter(|catalog| catalog.keys().contains(&event.key))
-                && let Some(Some(store)) = self.copies_in.get(store_index)
-            {
-                part.copying = deferred_calls(catalog, &event, *store);
-                if part.copying.is_empty() {
-                    return self.on_written(partition, ctx);
-                }
+            part.table_calls =
+                TableCalls::of(settings, part, self.table_wires.get(store_index).copied().flatten(), &event);
+            if part.table_calls.as_ref().is_some_and(|calls| calls.len() == 0) {
+                return self.on_written(partition, ctx);
             }
         }
         let (calls_done, mut request) = (part.calls_done, part.request(settings, event));
-        if !part.copying.is_empty() && request.is_write() {
-            ctx.report(Report::Owes {
-                source: event.value,
-                source_key: event.key,
-                by: request.value,
-                key: request.key,
-            });
-        }
         if let Some(channel) = settings.counted_at(store_index, &event) {
             if part.offered_at == 0 {
                 offer(channel, &mut request, ctx);
@@ -119,7 +106,11 @@ impl Consumer {
         let endpoint = match settings.deliveries[store_index] {
             // Every edge has a copy of its own.
             Delivery::Invalidate if settings.stores[store_index].way.topology.owners.is_none() => calls_done,
-            _ => self.routes[store_index].pick(request.key, request.is_write(), ctx.monotonic()),
+            _ => self.routes[store_index].pick(
+                request.routing_key(),
+                request.is_write() || request.kind == OperationKind::Execute,
+                ctx.monotonic(),
+            ),
         };
         self.send(partition, endpoint, ctx);
     }
@@ -156,10 +147,16 @@ impl Consumer {
         let Ok(ticket) = self.calls.insert(ctx.monotonic(), (partition, part.generation)) else { return };
         part.call = Some((ticket, endpoint));
         let route = &mut self.routes[part.store];
+        let request = part.request(&self.settings, event);
         match self.settings.message_for(part.store, &event) {
+            Some(FrontMessage::Remove { id, .. }) => {
+                ctx.send(route.node(endpoint), FrontMessage::Remove { id, key: request.key })
+            }
             Some(message) => ctx.send(route.node(endpoint), message),
+            None if let Some(statement) = part.statement(request, ctx) => {
+                route.send_statement(endpoint, statement, ctx)
+            }
             None => {
-                let request = part.request(&self.settings, event);
                 let after =
                     self.settings.counted_at(part.store, &event).map_or(request.after, |_| part.offered_at);
                 route.send(endpoint, Request { after, ..request }, ctx);
@@ -171,7 +168,7 @@ impl Consumer {
     }
 
     /// Removes an event's call if it is in flight to `node`, and returns its partition and endpoint.
-    fn take_call(&mut self, id: OperationId, node: NodeId) -> Option<(u16, u16)> {
+    pub(super) fn take_call(&mut self, id: OperationId, node: NodeId) -> Option<(u16, u16)> {
         let partition = *self.under_way.get(id.0)?;
         let part = self.parts.get_mut(partition.into())?;
         let is_first = part.events.front().is_some_and(|event| event.id == id);
@@ -258,13 +255,12 @@ impl Consumer {
     }
 
     /// Continues after a store has accepted the first event of a partition.
-    fn on_written<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+    pub(super) fn on_written<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         let Some(part) = self.parts.get_mut(partition.into()) else { return };
         let (way, delivery) = (&self.settings.stores[part.store].way, &self.settings.deliveries[part.store]);
         let (calls, is_reported) = match delivery {
             Delivery::Write { is_reported } => (1, *is_reported),
             Delivery::Replicate => (1, true),
-            Delivery::Derive { .. } if !part.copying.is_empty() => (part.copying.len() as u16, true),
             Delivery::Derive { rows, .. } => (*rows, true),
             Delivery::Invalidate if way.topology.owners.is_none() => (way.endpoints.len() as u16, false),
             Delivery::Invalidate
@@ -274,6 +270,7 @@ impl Consumer {
             | Delivery::Remember { .. }
             | Delivery::Requeue { .. } => (1, false),
         };
+        let calls = part.table_calls.as_ref().map_or(calls, |own| own.len().max(1));
         if let Some(event) = part.events.front()
             && let Some(channel) = self.settings.counted_at(part.store, event)
         {
@@ -355,7 +352,7 @@ impl Consumer {
     }
 
     /// Completes a partition's first event, once all stores have it or it is skipped.
-    fn complete_event<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
+    pub(super) fn complete_event<P: FrontHost>(&mut self, partition: u16, ctx: &mut Context<P>) {
         self.forget_event(partition);
         self.settle(partition, true, ctx);
         let Some(part) = self.parts.get_mut(partition.into()) else { return };

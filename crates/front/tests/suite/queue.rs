@@ -24,6 +24,7 @@ fn start(policy: CommitPolicy, deliveries_max: Option<u32>) -> Script {
         service: service.clone(),
     };
     let store = Callee {
+        runs_requests: false,
         way: way_to(A),
         carried: all,
         written: all,

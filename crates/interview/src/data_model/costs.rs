@@ -1,13 +1,14 @@
 //! Finds the requests and partitions that get worse as data or shards are added. Rows and shards are counted by
-//! executing the plan. The sizes of keys come from the facts.
+//! running the request. The sizes of keys come from the facts.
 
 use super::facts::{Facts, names};
-use super::{Finding, KEY_SHARE_MAX, Mistake, ModelRequest, PARTITION_ROWS_MAX, ROWS_EXAMINED_MAX, count};
+use super::matching::Match;
+use super::meaning::outlines;
+use super::{Finding, KEY_SHARE_MAX, Mistake, PARTITION_ROWS_MAX, ROWS_EXAMINED_MAX, count};
 use faultline_quantity::Unit;
-use faultline_query::trial::Cost;
-use faultline_tables::data::Data;
-use faultline_tables::plan::{Access, Change, Plan, Purpose, Reach, Statement};
-use faultline_tables::schema::{Store, Table};
+use faultline_tables::outline::{Outline, Verb};
+use faultline_tables::schema::{Schema, Store, Table};
+use faultline_tables::trial::{Reach, Trial};
 use faultline_texts::text;
 
 /// Returns the share of a table's rows that have the most frequent value of some columns. With `are_new`, that of
@@ -40,61 +41,62 @@ pub(super) fn unbounded_partition(facts: &Facts, table: &Table) -> Option<Findin
     })
 }
 
-pub(super) fn of_request(
-    facts: &Facts,
-    request: &ModelRequest,
-    data: &Data,
-    plan: &Plan,
-    cost: &Cost,
-) -> Option<Finding> {
-    let (name, routes) = (&request.name, || plan.statements.iter().flat_map(|statement| &statement.routes));
+pub(super) fn of_request(&Match { facts, request, schema, steps, trial, .. }: &Match) -> Option<Finding> {
+    let name = &request.name;
     let most = if request.frequent { ROWS_EXAMINED_MAX } else { 100.0 * ROWS_EXAMINED_MAX };
-    if cost.rows_examined > most {
-        let (rows, most) = (count(cost.rows_examined), count(most));
-        let mut steps = routes().flat_map(|route| &route.steps);
-        let has_limit = plan.statements.iter().any(|statement| statement.output.limit.is_some());
-        let copies = routes().filter(|route| route.purpose == Purpose::Copies).map(|route| &route.steps[0]);
-        let sought = copies.filter(|step| step.seek.is_empty()).find_map(|step| step.filters.first());
-        let said = if let Some(field) = sought.map(|condition| condition.field) {
-            let table = data.table(field.table);
-            let column = &table.columns[field.column].name;
-            text!("model.table-scan.copies", name, table = table.name, column, rows, most)
-        } else if let Some(step) = steps.find(|step| step.seek.is_empty() || step.access == Access::HashJoin)
+    if trial.rows_examined > most {
+        let (rows, most) = (count(trial.rows_examined), count(most));
+        let whole = || trial.scans.iter().filter(|scan| scan.sought.is_empty());
+        let has_limit = outlines(steps).any(|own| own.limit.is_some());
+        let said = if let Some((table, column)) = whole()
+            .filter(|scan| scan.is_for_copies)
+            .find_map(|scan| Some((&scan.table, scan.filtered.first()?)))
         {
-            text!("model.table-scan.said", name, table = data.table(step.table).name, rows, most)
-        } else if has_limit && routes().any(|route| matches!(route.purpose, Purpose::IndexLookup(_))) {
+            text!("model.table-scan.copies", name, table, column, rows, most)
+        } else if let Some(scan) = whole().next() {
+            text!("model.table-scan.said", name, table = scan.table, rows, most)
+        } else if has_limit && trial.scans.iter().any(|scan| scan.lookup.is_some()) {
             text!("model.table-scan.global", name, rows, most)
         } else {
             text!("model.table-scan.partly", name, rows, most)
         };
         return Some((Mistake::TableScan, said));
     }
-    if !request.frequent || data.schema.tables.iter().all(|table| table.store == Store::Unsharded) {
+    if !request.frequent || schema.tables.iter().all(|table| table.store == Store::Unsharded) {
         return None;
     }
-    if let Some(route) = routes().find(|route| route.reach == Reach::Every) {
-        let table = data.table(route.steps[route.routed_by].table);
+    let mut scattered =
+        trial.routes.iter().filter(|route| route.reach == Reach::Every).flat_map(|route| &route.tables);
+    if let Some(table) = scattered
+        .find_map(|name| Some(&schema.tables[schema.find(name)?]).filter(|table| !table.is_reference))
+    {
         let (key, is_ring) = (names(table, &table.shard_key).join(", "), table.store == Store::Ring);
         return Some((Mistake::Scatter, text!("model.scatter.said", name, table = table.name, key, is_ring)));
     }
-    plan.statements.iter().find_map(|statement| {
-        let mut keys = placing_keys(data, statement).into_iter().filter(|(_, key)| !key.is_empty());
-        keys.find_map(|(table, key)| hot_partition(facts, name, statement, table, key))
+    outlines(steps).find_map(|outline| {
+        let mut keys = placing_keys(schema, outline, trial).into_iter().filter(|(_, key)| !key.is_empty());
+        keys.find_map(|(table, key)| hot_partition(facts, name, outline, table, key))
     })
 }
 
 /// Returns the tables that a statement reads or writes, each with the columns that place its rows or index entries.
-fn placing_keys<'d>(data: &'d Data, statement: &Statement) -> Vec<(&'d Table, &'d [usize])> {
-    let of_rows = |table: usize| (data.table(table), &data.table(table).shard_key[..]);
-    let of_index =
-        |table: usize, index: usize| (data.table(table), &data.table(table).indexes[index].columns[..1]);
-    let mut keys = Vec::from_iter(statement.routes.iter().map(|route| match route.purpose {
-        Purpose::IndexLookup(index) => of_index(route.steps[0].table, index),
-        _ => of_rows(route.steps[route.routed_by].table),
-    }));
-    if let Some(write) = &statement.write {
-        keys.extend(write.copied_tables.iter().copied().map(of_rows));
-        keys.extend(write.global_indexes.iter().map(|index| of_index(statement.sources[0], *index)));
+fn placing_keys<'s>(schema: &'s Schema, outline: &Outline, trial: &Trial) -> Vec<(&'s Table, &'s [usize])> {
+    let copies =
+        trial.copies_written.iter().filter(|_| outline.is_write()).filter_map(|name| schema.find(name));
+    let mut keys = Vec::new();
+    for table in outline.tables.iter().copied().chain(copies).map(|table| &schema.tables[table]) {
+        let lookups =
+            trial.scans.iter().filter(|scan| scan.table == table.name).flat_map(|scan| &scan.lookup);
+        let used =
+            Vec::from_iter(lookups.chain(trial.global_indexes_written.iter().filter(|_| outline.is_write())));
+        keys.extend(
+            table
+                .indexes
+                .iter()
+                .filter(|index| used.contains(&&index.name))
+                .map(|index| (table, &index.columns[..1])),
+        );
+        keys.push((table, &table.shard_key[..]));
     }
     keys
 }
@@ -102,12 +104,12 @@ fn placing_keys<'d>(data: &'d Data, statement: &Statement) -> Vec<(&'d Table, &'
 fn hot_partition(
     facts: &Facts,
     name: &str,
-    statement: &Statement,
+    outline: &Outline,
     table: &Table,
     key: &[usize],
 ) -> Option<Finding> {
-    let is_insert = statement.write.as_ref().is_some_and(|write| matches!(write.change, Change::Insert(_)));
-    let (columns, share) = (names(table, key), largest_share(facts, table, key, statement.write.is_some()));
+    let is_insert = outline.verb == Verb::Insert;
+    let (columns, share) = (names(table, key), largest_share(facts, table, key, outline.is_write()));
     let is_rising = facts.task.rising.iter().chain(&facts.task.current).any(|column| *column == columns[0]);
     let (key, is_ranged) = (columns.join(", "), table.store == Store::RangeShards);
     let said = if is_insert && is_ranged && is_rising {

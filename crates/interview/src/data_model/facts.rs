@@ -2,15 +2,15 @@
 
 use super::meaning::Meaning;
 use super::{Finding, Mistake, ModelTask, count};
-use faultline_query::{plan_request, print, read_tables};
-use faultline_scenario::tables::simulated;
-use faultline_tables::data::Data;
+use faultline_query::{print, read_tables, with_request};
+use faultline_rows::splitter::Syntax;
+use faultline_tables::database::{StoreSource, even_shards};
 use faultline_tables::schema::{Column, Schema, Store, Table};
 use faultline_texts::{separator, text};
 
 pub(super) struct Facts<'t> {
     pub task: &'t ModelTask,
-    data: Data,
+    schema: Schema,
     /// What each request has to do.
     pub meanings: Vec<Meaning>,
 }
@@ -29,9 +29,14 @@ impl<'t> Facts<'t> {
     /// Fails with the field of the task that is wrong, and why.
     pub fn of(task: &'t ModelTask) -> Result<Facts<'t>, (String, String)> {
         let wrong = |field: &str, problem: String| (field.to_string(), problem);
-        let declared = read_tables(&task.facts.join("\n"), Store::Unsharded);
-        let data = simulated(declared.map_err(|error| wrong("facts", error.to_string()))?);
-        let mut facts = Facts { task, data, meanings: Vec::new() };
+        let database = read_tables(StoreSource::alone(
+            Store::Unsharded,
+            Syntax::MySql,
+            &task.facts.join("\n"),
+            even_shards(1),
+        ));
+        let database = database.map_err(|error| wrong("facts", error.to_string()))?;
+        let mut facts = Facts { task, schema: database.schema().clone(), meanings: Vec::new() };
         for table in facts.tables() {
             let is_shared =
                 |column: &&Column| column.references.is_none() && facts.owner(&column.name) != Some(table);
@@ -51,16 +56,15 @@ impl<'t> Facts<'t> {
             return Err(wrong("facts", format!("no table has the column `{name}`")));
         }
         for (index, request) in task.requests.iter().enumerate() {
-            let plan = plan_request(&facts.data, &[&request.statement]);
-            let plan =
-                plan.map_err(|(_, error)| wrong(&format!("requests[{index}].statement"), error.message))?;
-            facts.meanings.push(Meaning::of(&facts.data, &plan));
+            let own = with_request(database.source(), std::slice::from_ref(&request.statement));
+            let own = own.map_err(|error| wrong(&format!("requests[{index}].statement"), error.message))?;
+            facts.meanings.push(Meaning::of(&facts.schema, own.steps(0).unwrap_or_default()));
         }
         Ok(facts)
     }
 
     pub fn tables(&self) -> &[Table] {
-        &self.data.schema.tables
+        &self.schema.tables
     }
 
     /// Returns the table that defines a column. Other tables can refer to it under the same name.
@@ -82,7 +86,7 @@ impl<'t> Facts<'t> {
     /// Returns whether two columns are the same, or hold keys of the same table.
     pub fn are_joinable(&self, one: &str, other: &str) -> bool {
         let target =
-            |name| self.column(name).map(|own| own.references.map_or(own, |to| self.data.schema.column(to)));
+            |name| self.column(name).map(|own| own.references.map_or(own, |to| self.schema.column(to)));
         one == other || target(one).zip(target(other)).is_some_and(|(one, other)| one.name == other.name)
     }
 
@@ -91,7 +95,7 @@ impl<'t> Facts<'t> {
         let mut referred = table.columns.iter().filter_map(|column| column.references);
         table.find(name).is_some()
             || depth < self.tables().len()
-                && referred.any(|to| self.determines(self.data.table(to.table), name, depth + 1))
+                && referred.any(|to| self.determines(&self.tables()[to.table], name, depth + 1))
     }
 
     /// Returns the table of the facts of which a candidate's table has one row for each row.
@@ -126,7 +130,8 @@ impl<'t> Facts<'t> {
     /// columns and keys.
     pub fn impose_sizes(&self, schema: &mut Schema) -> Vec<Finding> {
         let mut findings = Vec::new();
-        for own in schema.tables.iter_mut().filter(|own| !self.known_columns(own).is_empty()) {
+        for own in schema.tables.iter_mut().filter(|own| !own.is_index && !self.known_columns(own).is_empty())
+        {
             let Some(grain) = self.grain(own) else {
                 findings.push((Mistake::Incomplete, text!("model.no-grain", table = own.name)));
                 continue;
@@ -137,6 +142,15 @@ impl<'t> Facts<'t> {
                 (column.is_sized, column.is_skewed) =
                     (fact.is_some(), fact.is_some_and(|fact| fact.is_skewed));
                 column.values = fact.map_or(column.values, |fact| fact.values);
+            }
+            // A column with a stated number of values gets no new ones, which the id of an inserted row needs.
+            let id = grain
+                .primary_key
+                .last()
+                .filter(|_| grain.primary_key.len() == 1)
+                .and_then(|id| own.find(&grain.columns[*id].name));
+            if let Some(id) = id.filter(|id| own.primary_key.last() == Some(id) || own.is_unique(*id)) {
+                own.columns[id].is_sized = false;
             }
             findings.extend(self.wrong_key(own, grain));
         }
@@ -173,10 +187,12 @@ impl<'t> Facts<'t> {
 
     pub fn starter(&self) -> String {
         let table = |table: &Table| {
-            let column = |column: &Column| format!("  {} {}", print::quoted(&column.name), column.type_name);
+            let column = |column: &Column| {
+                format!("  {} {}", print::quoted(&column.name, table.syntax), column.type_name)
+            };
             format!(
                 "CREATE TABLE {} (\n{}\n);\n",
-                print::quoted(&table.name),
+                print::quoted(&table.name, table.syntax),
                 Vec::from_iter(table.columns.iter().map(column)).join(",\n")
             )
         };

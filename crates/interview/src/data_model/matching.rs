@@ -1,11 +1,12 @@
 //! Checks that a candidate's statements do what a request asks, and that their writes reach every copy.
 
 use super::facts::{Facts, names};
-use super::meaning::{List, Meaning, Rows, Verb, Written};
+use super::meaning::{List, Meaning, Rows, Written};
 use super::{Finding, Mistake, ModelRequest};
-use faultline_tables::data::Data;
-use faultline_tables::plan::{Plan, Purpose};
-use faultline_tables::schema::Table;
+use faultline_tables::outline::Verb;
+use faultline_tables::request::Step;
+use faultline_tables::schema::{Schema, Table};
+use faultline_tables::trial::Trial;
 use faultline_texts::text;
 
 /// A request on the facts, and a candidate's plan for it.
@@ -13,14 +14,15 @@ pub(super) struct Match<'m> {
     pub facts: &'m Facts<'m>,
     pub request: &'m ModelRequest,
     pub wanted: &'m Meaning,
-    pub data: &'m Data,
-    pub plan: &'m Plan,
+    pub schema: &'m Schema,
+    pub steps: &'m [Step],
+    pub trial: &'m Trial,
 }
 
 impl Match<'_> {
     /// Returns the first way in which the plan differs from what the request asks.
     pub fn difference(&self) -> Option<Finding> {
-        let own = Meaning::of(self.data, self.plan);
+        let own = Meaning::of(self.schema, self.steps);
         let problem = self.wrong_condition(&own).or_else(|| self.wrong_result(&own));
         let unwritten = || self.wanted.written.iter().find_map(|wanted| self.unwritten(wanted, &own));
         problem.map(|problem| (Mistake::Incomplete, problem)).or_else(unwritten)
@@ -35,7 +37,7 @@ impl Match<'_> {
                 let mut keys = table.indexes.iter().map(|index| &index.columns).chain([&table.primary_key]);
                 keys.any(|key| names(table, key).contains(column))
             };
-            self.facts.column(column).is_none() && !self.data.schema.tables.iter().any(is_indexed)
+            self.facts.column(column).is_none() && !self.schema.tables.iter().any(is_indexed)
         };
         let is_known = |column: &String| {
             let is_set = self
@@ -78,7 +80,7 @@ impl Match<'_> {
             wanted.written.iter().any(|wanted| wanted.verb != Verb::Insert || verb != Verb::Delete)
         };
         if let Some(extra) = own.written.iter().find(|written| !may(written.verb)) {
-            return Some(text!("model.extra-write", name, table = self.data.table(extra.rows.table).name));
+            return Some(text!("model.extra-write", name, table = self.schema.tables[extra.rows.table].name));
         }
         wanted.lists.iter().find_map(|list| self.missing_list(list, own))
     }
@@ -91,9 +93,10 @@ impl Match<'_> {
     fn missing_list(&self, List { rows, order, limit }: &List, own: &Meaning) -> Option<String> {
         let (name, fact) = (&self.request.name, &self.facts.tables()[rows.table]);
         let has_rows = |own: &&List| {
-            self.facts.grain(self.data.table(own.rows.table)) == Some(fact) && Match::selects(&own.rows, rows)
+            self.facts.grain(&self.schema.tables[own.rows.table]) == Some(fact)
+                && Match::selects(&own.rows, rows)
         };
-        let is_enough = |own: Option<usize>| own.is_none_or(|own| limit.is_some_and(|limit| own >= limit));
+        let is_enough = |own: Option<u64>| own.is_none_or(|own| limit.is_some_and(|limit| own >= limit));
         let lists = Vec::from_iter(own.lists.iter().filter(has_rows));
         if lists.is_empty() {
             let columns = Vec::from_iter(rows.selected_by.iter().cloned()).join(", ");
@@ -127,39 +130,38 @@ impl Match<'_> {
                 && (is_upsert || is_same)
                 && column.is_none_or(|column| written.columns.contains(column))
         };
-        let holder = self.data.table(table);
+        let holder = &self.schema.tables[table];
         let is_copied = column.and_then(|column| holder.columns[holder.find(column)?].copy).is_some();
-        let mut routes = self.plan.statements.iter().flat_map(|statement| &statement.routes);
         [table]
             .into_iter()
             .chain(holder.copy_of)
             .any(|table| own.written.iter().any(|written| does_it(table, written)))
-            || is_copied
-                && routes.any(|route| route.purpose == Purpose::Copies && route.steps[0].table == table)
+            || is_copied && self.trial.copies_written.contains(&holder.name)
     }
 
     /// Checks that a write reaches every table that holds the rows or the columns which it changes.
     fn unwritten(&self, wanted: &Written, own: &Meaning) -> Option<Finding> {
-        let (name, data, fact) = (&self.request.name, self.data, &self.facts.tables()[wanted.rows.table]);
+        let (name, tables, fact) =
+            (&self.request.name, &self.schema.tables, &self.facts.tables()[wanted.rows.table]);
         let changed_in = |table: usize| {
-            Vec::from_iter(wanted.columns.iter().filter(|column| data.table(table).find(column).is_some()))
+            Vec::from_iter(wanted.columns.iter().filter(|column| tables[table].find(column).is_some()))
         };
         let is_affected = |table: &usize| match wanted.verb {
             Verb::Update => !changed_in(*table).is_empty(),
-            Verb::Insert | Verb::Delete => self.facts.grain(data.table(*table)) == Some(fact),
+            _ => self.facts.grain(&tables[*table]) == Some(fact),
         };
         let is_written = |table: &usize| match wanted.verb {
             Verb::Update => {
                 changed_in(*table).into_iter().all(|column| self.writes(wanted, own, *table, Some(column)))
             }
-            Verb::Insert | Verb::Delete => self.writes(wanted, own, *table, None),
+            _ => self.writes(wanted, own, *table, None),
         };
         let (written, missed): (Vec<usize>, Vec<usize>) =
-            (0..data.schema.tables.len()).filter(is_affected).partition(is_written);
+            self.schema.declared().map(|(table, _)| table).filter(is_affected).partition(is_written);
         let selected_by = Vec::from_iter(wanted.rows.selected_by.iter().cloned()).join(", ");
-        let Some(source) = written.first().map(|table| &data.table(*table).name) else {
+        let Some(source) = written.first().map(|table| &tables[*table].name) else {
             let what = match wanted.verb {
-                Verb::Insert => text!("model.does-not-insert", name, fact = fact.name),
+                Verb::Insert | Verb::Select => text!("model.does-not-insert", name, fact = fact.name),
                 Verb::Delete => text!("model.does-not-delete", name, fact = fact.name, selected_by),
                 Verb::Update => {
                     text!("model.does-not-set", name, columns = wanted.columns.join(", "), selected_by)
@@ -169,12 +171,12 @@ impl Match<'_> {
         };
         let is_stored = |column: &&String| {
             let mut holders =
-                written.iter().filter(|table| data.table(**table).find(column).is_some()).peekable();
+                written.iter().filter(|table| tables[**table].find(column).is_some()).peekable();
             holders.peek().is_some() && holders.all(|table| self.writes(wanted, own, *table, Some(column)))
         };
         // The store can generate an id or a timestamp. A period follows from those, so only a bucket needs it.
         let is_optional = |column: &String| {
-            let is_kept = written.iter().any(|table| data.table(*table).find(column).is_some());
+            let is_kept = written.iter().any(|table| tables[*table].find(column).is_some());
             self.facts.task.rising.contains(column) || self.facts.task.current.contains(column) && !is_kept
         };
         let mut given = wanted.columns.iter().filter(|column| !is_optional(column));
@@ -185,7 +187,7 @@ impl Match<'_> {
         let is_needed =
             |column: &String| self.facts.column(column).is_some() && !self.facts.task.rising.contains(column);
         for insert in own.written.iter().filter(|written| written.verb == Verb::Insert) {
-            let table = data.table(insert.rows.table);
+            let table = &tables[insert.rows.table];
             let mut key = names(table, &table.shard_key).into_iter();
             if let Some(column) = key.find(|column| is_needed(column) && !insert.columns.contains(column)) {
                 return Some((Mistake::Incomplete, text!("model.does-not-store", name, column)));
@@ -193,14 +195,14 @@ impl Match<'_> {
         }
         let holder = *missed.first()?;
         let comment = match changed_in(holder).first() {
-            Some(column) if self.facts.grain(data.table(holder)) != Some(fact) => {
+            Some(column) if self.facts.grain(&tables[holder]) != Some(fact) => {
                 format!("-- copy of {source}.{column}")
             }
             _ => format!("-- copy of {source}"),
         };
         Some((
             Mistake::CopyNotUpdated,
-            text!("model.copy-not-updated.said", name, source, table = data.table(holder).name, comment),
+            text!("model.copy-not-updated.said", name, source, table = tables[holder].name, comment),
         ))
     }
 }

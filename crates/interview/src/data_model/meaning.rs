@@ -2,11 +2,9 @@
 
 use super::ModelRequest;
 use super::facts::names;
-use faultline_tables::data::Data;
-use faultline_tables::plan::{
-    Change, Condition, Field, Item, Plan, Purpose, Reach, Route, Statement, Test, Value,
-};
-use faultline_tables::schema::Store;
+use faultline_tables::outline::{Condition, Item, Operand, Operator, Outline, Verb};
+use faultline_tables::request::Step;
+use faultline_tables::schema::{ColumnId, Schema, Store};
 use faultline_texts::text;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,13 +26,6 @@ pub(super) struct Rows {
     pub is_one: bool,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) enum Verb {
-    Insert,
-    Update,
-    Delete,
-}
-
 #[derive(Clone, Debug)]
 pub(super) struct Written {
     pub verb: Verb,
@@ -49,7 +40,7 @@ pub(super) struct List {
     pub rows: Rows,
     /// The sort columns, each with whether it descends.
     pub order: Vec<(String, bool)>,
-    pub limit: Option<usize>,
+    pub limit: Option<u64>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -63,113 +54,97 @@ pub(super) struct Meaning {
     pub written: Vec<Written>,
 }
 
-fn name(data: &Data, field: Field) -> String {
-    data.table(field.table).columns[field.column].name.to_ascii_lowercase()
+fn name(schema: &Schema, column: ColumnId) -> String {
+    schema.column(column).name.to_ascii_lowercase()
 }
 
-fn conditions(statement: &Statement) -> impl Iterator<Item = &Condition> {
-    let is_insert = statement.write.as_ref().is_some_and(|write| matches!(write.change, Change::Insert(_)));
-    let routes = statement.routes.iter().filter(move |route| !is_insert && route.purpose != Purpose::Copies);
-    routes.flat_map(|route| &route.steps).flat_map(|step| step.seek.iter().chain(&step.filters))
-}
-
-fn comparison(test: &Test) -> Comparison {
-    let (operator, value) = match test {
-        Test::Equal(value) => ("=", Some(*value)),
-        Test::In(values) => ("=", values.first().copied()),
-        Test::Unequal(value) => ("<>", Some(*value)),
-        Test::Range { low: Some(low), high: Some(_) } => ("BETWEEN", Some(low.value)),
-        Test::Range { low: Some(low), high: None } => (">", Some(low.value)),
-        Test::Range { low: None, high } => ("<", high.map(|high| high.value)),
+fn comparison(outline: &Outline, condition: &Condition) -> Comparison {
+    let has = |any: [Operator; 2]| {
+        outline.conditions.iter().any(|own| own.column == condition.column && any.contains(&own.operator))
     };
-    Comparison { operator, is_parameter: matches!(value, Some(Value::Parameter(_))) }
+    let operator = match (
+        condition.operator,
+        has([Operator::Greater, Operator::AtLeast]),
+        has([Operator::Less, Operator::AtMost]),
+    ) {
+        (Operator::Equal | Operator::NotEqual, ..) => condition.operator.symbol(),
+        (_, true, true) => "BETWEEN",
+        (_, true, false) => ">",
+        (_, false, _) => "<",
+    };
+    Comparison { operator, is_parameter: matches!(condition.operands.first(), Some(Operand::Parameter(_))) }
 }
 
-fn item_name(data: &Data, statement: &Statement, item: Item) -> Option<String> {
+fn item_name(schema: &Schema, item: &Item) -> Option<String> {
     match item {
-        Item::Field(field) => Some(name(data, field)),
-        Item::Total(total) => Some(
-            statement.output.totals[total]
-                .map_or("COUNT(*)".into(), |field| format!("SUM({})", name(data, field))),
-        ),
-        Item::Constant(_) => None,
+        Item::Column(column) => Some(name(schema, *column)),
+        Item::Total("COUNT", _) | Item::Total(_, None) => Some("COUNT(*)".into()),
+        Item::Total(function, Some(column)) => Some(format!("{function}({})", name(schema, *column))),
+        Item::Computed => None,
     }
 }
 
 /// Returns the order of a statement's rows. Without `ORDER BY`, one partition of a ring still has its stored order.
-fn order(data: &Data, statement: &Statement) -> Vec<(String, bool)> {
-    let table = data.table(statement.sources[0]);
-    if statement.output.order.is_empty()
+fn order(schema: &Schema, outline: &Outline) -> Vec<(String, bool)> {
+    let table = &schema.tables[outline.tables[0]];
+    if outline.order.is_empty()
         && table.store == Store::Ring
-        && statement.routes[0].reach == Reach::One
+        && outline.fixed(outline.tables[0], &table.shard_key).is_some()
     {
         let columns = table.clustering().iter().map(|column| &table.columns[*column]);
         return columns.map(|column| (column.name.to_ascii_lowercase(), column.is_descending)).collect();
     }
-    let key =
-        |(item, is_descending): &(Item, bool)| Some((item_name(data, statement, *item)?, *is_descending));
-    statement.output.order.iter().filter_map(key).collect()
+    outline
+        .order
+        .iter()
+        .map_while(|(item, is_descending)| Some((item_name(schema, item)?, *is_descending)))
+        .collect()
 }
 
-/// Returns whether a route finds at most one row, by a primary key or a unique index of each table.
-fn finds_one(data: &Data, route: &Route) -> bool {
-    route.steps.iter().all(|step| {
-        let table = data.table(step.table);
-        let is_fixed = |column: &usize| {
-            let mut all = step.seek.iter().chain(&step.filters);
-            all.any(|condition| condition.field.column == *column && matches!(condition.test, Test::Equal(_)))
-        };
-        let unique = table.indexes.iter().filter(|index| index.is_unique).map(|index| &index.columns);
-        unique.chain([&table.primary_key]).any(|key| key.iter().all(is_fixed))
-    })
+/// Returns the outlines of a request's statements about tables.
+pub(super) fn outlines(steps: &[Step]) -> impl Iterator<Item = &Outline> {
+    steps.iter().filter_map(Step::statement).map(|own| own.outline()).filter(|own| !own.tables.is_empty())
 }
 
 impl Meaning {
-    pub fn of(data: &Data, plan: &Plan) -> Meaning {
+    pub fn of(schema: &Schema, steps: &[Step]) -> Meaning {
         // A later statement can use the values of a single row that an earlier one has read.
         let (mut meaning, mut learned) = (Meaning::default(), BTreeSet::new());
-        for statement in &plan.statements {
-            let largest = statement.sources.iter().copied().max_by_key(|table| data.table(*table).rows);
-            let is_one = statement.main_routes().all(|route| finds_one(data, route));
-            let mut rows = Rows { table: largest.unwrap_or(0), selected_by: BTreeSet::new(), is_one };
-            let mut fixed = Vec::new();
-            for condition in conditions(statement) {
-                let column = name(data, condition.field);
-                if let Test::Equal(Value::Field(other)) = condition.test {
-                    meaning.joins.push([column, name(data, other)]);
-                    continue;
-                }
-                fixed.extend(matches!(condition.test, Test::Equal(_)).then(|| column.clone()));
+        for outline in outlines(steps) {
+            let largest = outline.tables.iter().copied().max_by_key(|table| schema.tables[*table].rows);
+            let table = largest.filter(|_| !outline.is_write()).unwrap_or(outline.tables[0]);
+            let (mut rows, mut fixed) =
+                (Rows { table, selected_by: BTreeSet::new(), is_one: outline.finds_one(schema) }, Vec::new());
+            meaning.joins.extend(outline.joins.iter().map(|pair| pair.map(|column| name(schema, column))));
+            for condition in outline.conditions.iter().filter(|own| !own.is_guard) {
+                let column = name(schema, condition.column);
+                fixed.extend(
+                    (condition.operator == Operator::Equal && condition.operands.len() == 1)
+                        .then(|| column.clone()),
+                );
                 rows.selected_by.insert(column.clone());
                 if !learned.contains(&column) {
-                    meaning.given.entry(column).or_insert(comparison(&condition.test));
+                    meaning.given.entry(column).or_insert(comparison(outline, condition));
                 }
             }
-            if let Some(write) = &statement.write {
-                let (verb, columns) = match &write.change {
-                    Change::Insert(rows) => {
-                        (Verb::Insert, rows[0].iter().map(|(column, _)| *column).collect())
-                    }
-                    Change::Delete => (Verb::Delete, Vec::new()),
-                    Change::Set(_) | Change::Add(_) => (Verb::Update, write.columns.clone()),
-                };
+            if outline.is_write() {
+                let columns = Vec::from_iter(outline.written.iter().map(|(column, _)| *column));
                 meaning.written.push(Written {
-                    verb,
-                    columns: names(data.table(rows.table), &columns),
+                    verb: outline.verb,
+                    columns: names(&schema.tables[table], &columns),
                     rows,
                 });
                 continue;
             }
-            let returned =
-                statement.output.columns.iter().filter_map(|(_, item)| item_name(data, statement, *item));
-            let returned = Vec::from_iter(returned.filter(|_| statement.output.limit != Some(0)));
+            let returned = outline.returned.iter().filter_map(|(_, item)| item_name(schema, item));
+            let returned = Vec::from_iter(returned.filter(|_| outline.limit != Some(0)));
             meaning.returned.extend(returned.iter().cloned());
-            if is_one {
+            if rows.is_one {
                 learned.extend(returned);
             } else {
-                let mut order = order(data, statement);
+                let mut order = order(schema, outline);
                 order.retain(|(column, _)| !fixed.contains(column));
-                meaning.lists.push(List { rows, order, limit: statement.output.limit });
+                meaning.lists.push(List { rows, order, limit: outline.limit });
             }
         }
         meaning

@@ -5,19 +5,18 @@
 //!
 //! 1. `facts` recognises what each of their tables holds, and gives it the question's sizes.
 //! 2. `matching` checks that each statement has the `meaning` of its request, and that every copy is written.
-//!    `guards` checks that it stays right beside other callers.
+//!    `races` runs it beside another caller.
 //! 3. `costs` finds the requests that get slower as data or shards are added.
 //! 4. [`ModelReview`] runs the requests on the store that the candidate has drawn, behind a service. Caches and queues
 //!    are left out, so that they cannot hide a slow query.
 //!
 //! No model is compared with the model answer. Any that meets the stated requirements is right.
 
-mod clauses;
 mod costs;
 mod facts;
-mod guards;
 mod matching;
 mod meaning;
+mod races;
 mod review;
 
 pub use review::{ModelReview, PlannedRequest, stores_in};

@@ -1,6 +1,5 @@
 //! Plans a candidate's model on the store that they have drawn, runs it, and rates it.
 
-use super::clauses::without_guards;
 use super::facts::Facts;
 use super::matching::Match;
 use super::{Finding, Mistake, ModelAnswer, ModelTask, costs, count};
@@ -8,11 +7,12 @@ use crate::grade::{Grade, Point};
 use crate::verdict::Skill;
 use crate::work::{Results, Work};
 use faultline_board::Drawing;
-use faultline_board::tables::model::{Answer, DesignModel, Summary};
+use faultline_board::tables::model::{Answer, DesignModel, StoreModel, Summary};
 use faultline_quantity::Unit;
 use faultline_query::{print, read_tables};
 use faultline_scenario::Scenario;
 use faultline_scenario::parse::from_tree;
+use faultline_tables::database::StoreSource;
 use faultline_tables::schema::Store;
 use faultline_texts::text;
 use serde_json::{Value, json};
@@ -55,11 +55,7 @@ pub fn stores_in(drawing: &Value) -> Vec<(String, String)> {
 fn scenario(task: &ModelTask, answer: &ModelAnswer, store: &Value, tables: &str) -> Value {
     let (mut store, mut requests, mut statements) = (store.clone(), json!({}), json!({}));
     for request in &task.requests {
-        let steps = json!([answer
-            .statements
-            .get(&request.name)
-            .map(|text| without_guards(text))
-            .unwrap_or_default()]);
+        let steps = json!([answer.statements.get(&request.name).map_or("", |text| text.trim())]);
         requests[&request.name] = json!({"share": request.share, "steps": steps});
         statements[&request.name] = steps;
     }
@@ -97,9 +93,12 @@ impl ModelReview {
         let chosen = stores.iter().find(|(key, _)| Some(key) == answer.store.as_ref());
         let (key, title) = chosen.or(stores.first()).ok_or(text!("model.no-store"))?;
         let store = &drawing["parts"][key];
-        let kind = DesignModel::of_sizes(&scenario(task, answer, store, ""), 0).stores[0].store;
-        (self.store, self.is_unsharded) = (title.clone(), kind == Store::Unsharded);
-        let mut schema = read_tables(&answer.tables, kind).map_err(|error| error.to_string())?.schema;
+        let complete = faultline_scenario::draft::with_defaults(&scenario(task, answer, store, ""));
+        let source = StoreModel::all_of(&complete["clusters"][0]["design"]).swap_remove(0).source;
+        (self.store, self.is_unsharded) = (title.clone(), source.store == Store::Unsharded);
+        let declared = read_tables(StoreSource { tables: answer.tables.clone(), ..source })
+            .map_err(|error| error.to_string())?;
+        let mut schema = declared.schema().clone();
         if schema.tables.is_empty() {
             return Err(text!("model.no-tables").into());
         }
@@ -111,23 +110,31 @@ impl ModelReview {
             return Err(why);
         }
         let tables = print::tables(&schema, 0);
-        let model = DesignModel::of_sizes(&scenario(task, answer, store, &tables), 0);
-        let data = model.tables.as_ref().map_err(|(_, error)| error.message.clone())?;
+        let model = DesignModel::of(&scenario(task, answer, store, &tables), 0);
+        let database = model.tables.as_ref().map_err(|(_, error)| error.message.clone())?;
+        let schema = database.as_ref().ok_or(text!("model.no-tables"))?.schema();
         let has_wrong_key = !findings.is_empty();
         self.findings = findings;
         self.findings
-            .extend(data.schema.tables.iter().filter_map(|table| costs::unbounded_partition(&facts, table)));
+            .extend(schema.declared().filter_map(|(_, table)| costs::unbounded_partition(&facts, table)));
         for (request, wanted) in task.requests.iter().zip(&facts.meanings) {
             let (name, own) =
                 (&request.name, model.request(&request.name).expect("the scenario has every request"));
             let finding = match &own.answer {
                 // A wrong key also changes which rows a statement finds.
-                Answer::Planned(..) if has_wrong_key => None,
-                Answer::Planned(plan, cost) => {
-                    let pair = Match { facts: &facts, request, wanted, data, plan };
+                Answer::Tried(..) if has_wrong_key => None,
+                Answer::Tried(trial, database) => {
+                    let pair = Match {
+                        facts: &facts,
+                        request,
+                        wanted,
+                        schema,
+                        steps: own.steps().unwrap_or_default(),
+                        trial,
+                    };
                     pair.difference()
-                        .or_else(|| pair.race(answer.statements.get(name)?))
-                        .or_else(|| costs::of_request(&facts, request, data, plan, cost))
+                        .or_else(|| pair.race(database.source(), &own.texts))
+                        .or_else(|| costs::of_request(&pair))
                 }
                 Answer::Refused(error) if !own.text().is_empty() => {
                     Some((Mistake::Incomplete, text!("model.refused", name, why = error.message)))

@@ -248,15 +248,18 @@ fn a_wallet_needs_a_transaction_a_relative_update_and_a_unique_transfer() {
     let sound = task.samples[0].answer(&task);
     let lock = "BEGIN; SELECT balance FROM accounts WHERE account_id = :account FOR UPDATE;";
     let early_lock = lock.replace("BEGIN;", "") + " BEGIN;";
-    let absolute = ("balance + :amount", ":balance");
+    let absolute = ("balance + :amount", ":balance + :amount");
     for (edits, expected) in [
         (vec![("= :account;", "= :account AND balance+:amount >= 0;")], None),
         (vec![absolute, ("BEGIN;", lock)], None),
         (vec![absolute], Some(Mistake::Race)),
         (vec![("BEGIN;", ""), ("; COMMIT", "")], Some(Mistake::NotAtomic)),
-        (vec![absolute, ("BEGIN;", &early_lock)], Some(Mistake::NotAtomic)),
+        (vec![absolute, ("BEGIN;", &early_lock)], Some(Mistake::Race)),
         (vec![("UNIQUE (", "KEY (")], Some(Mistake::KeyNotUnique)),
-        (vec![(":amount); COMMIT", ":amount) ON CONFLICT DO NOTHING; COMMIT")], Some(Mistake::KeyNotUnique)),
+        (
+            vec![(":amount); COMMIT", ":amount) ON DUPLICATE KEY UPDATE amount = amount; COMMIT")],
+            Some(Mistake::KeyNotUnique),
+        ),
         (vec![("INSERT INTO", "INSERT IGNORE INTO")], Some(Mistake::KeyNotUnique)),
         (vec![("= :account; INSERT", "= :account IF banana banana; INSERT")], Some(Mistake::Incomplete)),
         (

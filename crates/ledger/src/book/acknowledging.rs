@@ -45,6 +45,21 @@ impl Book {
         self.intents.entry(id).or_insert(Intent { at: now, ..Intent::default() }).displaces = Some(cause);
     }
 
+    /// Takes back the acknowledgement of a write that has arrived in another form.
+    pub fn withdraw(&mut self, key: KeyId, id: u64) {
+        let Some((position, (row, accounts))) =
+            self.row(key).and_then(|row| row.position(id)).zip(self.open(key))
+        else {
+            return;
+        };
+        let entry = &mut row.entries[position];
+        accounts.clear(entry);
+        accounts.set_safe(entry, true);
+        accounts.acknowledged -= u64::from(std::mem::take(&mut entry.weight));
+        row.entries.remove(position);
+        row.stored -= usize::from(position < row.stored);
+    }
+
     /// Records a write's acknowledgement to its client. Returns the cause if the write is already lost.
     #[inline]
     pub fn acknowledge(

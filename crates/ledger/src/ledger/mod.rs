@@ -94,6 +94,11 @@ impl WriteLedger {
         lost
     }
 
+    /// Stops following a queued statement that a worker has run. The rows that it has written are followed instead.
+    pub fn withdraw(&mut self, key: KeyId, id: u64) {
+        self.sources.withdraw(key, id);
+    }
+
     /// Records that a client has the answer to a read. Any event that a service published about this read
     /// must now reach the derived stores.
     pub fn answer_read(&mut self, id: u64, now: SimTime) {
@@ -126,9 +131,7 @@ impl WriteLedger {
         let is_meant = |copy: &DerivedCopy| {
             copy.part == part && copy.via.unwrap_or(part) == by && copy.copying != Copying::DualWrite
         };
-        if let Some(copy) =
-            self.plan.copies.iter().position(is_meant).filter(|_| (key as usize) < self.plan.keys)
-        {
+        if let Some(copy) = self.plan.copies.iter().position(is_meant).filter(|_| self.plan.follows(key)) {
             self.deliver(copy, key, id & !DERIVED, now);
         }
     }
@@ -275,13 +278,6 @@ impl WriteLedger {
             .any(|(index, copy)| copy.part == part && applied >> index & 1 == 1)
     }
 
-    /// Returns whether workers have yet to derive rows from a write.
-    pub fn awaits_derived_rows(&self, write: u64) -> bool {
-        let due = self.deliveries.as_ref().map_or(0, |all| all.due_at(write));
-        let mut copies = self.plan.copies.iter().enumerate();
-        copies.any(|(index, copy)| copy.copying == Copying::DerivedRows && due >> index & 1 == 1)
-    }
-
     /// Returns the delivery counts of a derived copy, by its index in the plan.
     pub fn copy(&self, copy: usize) -> CopyCounts {
         let counts = self.deliveries.as_ref().map(|deliveries| deliveries.counts(copy)).unwrap_or_default();
@@ -419,6 +415,6 @@ impl WriteLedger {
             };
             is_settled && compared().filter(is_compared).any(is_other)
         };
-        Some(self.sources.written().filter(differs).count() as u64)
+        Some(self.sources.written().filter(|key| !plan.is_of_table(*key)).filter(differs).count() as u64)
     }
 }

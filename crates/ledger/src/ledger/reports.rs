@@ -55,7 +55,7 @@ impl WriteLedger {
             | Report::Released { key, .. }
             | Report::Discarded { key: Some(key), .. }
             | Report::Purged { key: Some(key) }
-                if key as usize >= self.plan.keys => {}
+                if !self.plan.follows(key) => {}
             Report::Stored { write, .. } if write.id == 0 => {}
             Report::Stored { shard, write, version } => self.stored(applied(write, shard, version), seen),
             Report::Counted { write, actor, count } => {
@@ -155,7 +155,7 @@ impl WriteLedger {
                 let keys: Vec<KeyId> = key.map_or_else(|| self.written_rows(), |key| vec![key]);
                 keys.into_iter().for_each(|key| self.purged(key, incident(LossCause::Resurrected), seen));
             }
-            Report::Finished { .. } | Report::Owes { .. } | Report::ReadCopy { .. } => {}
+            Report::Finished { .. } => {}
         }
     }
 

@@ -49,6 +49,8 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
         Message::Answered(answered) => match role {
             Role::Client(client) => client.on_answered(answered, ctx),
             Role::Service(service) => service.on_answered(from, answered, ctx),
+            Role::Cache(cache) => cache.on_answered(from, answered, ctx),
+            Role::Consumer(consumer) => consumer.on_answered(from, &answered, ctx),
             _ => {}
         },
         Message::Got(got) => {
@@ -78,6 +80,7 @@ pub(super) fn deliver(role: &mut Role, from: NodeId, message: Message, ctx: &mut
             Role::LoadBalancer(balancer) => balancer.on_request(from, (steps.0[0], Some(steps)), ctx),
             Role::Service(service) => service.on_request(from, (steps.0[0], Some(steps)), ctx),
             Role::Edge(edge) => edge.on_request(from, (steps.0[0], Some(steps)), ctx),
+            Role::Cache(cache) if steps.sql().is_some() => cache.on_statements(from, steps, ctx),
             Role::Ring(node) => node.on_batch(from, &steps, ctx),
             _ => {}
         },

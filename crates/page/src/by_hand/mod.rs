@@ -30,7 +30,6 @@ use faultline_by_hand::stages::Stage;
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
 use faultline_learn::trial::resumed;
-use faultline_scenario::database::{Contents, contents};
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::script::{Action, Step, Verb};
 use faultline_scenario::{Scenario, ScenarioError};
@@ -152,7 +151,6 @@ struct Open {
     counts_events: bool,
     /// The statement that is offered first, if the designs have tables.
     first_statement: Option<String>,
-    keeps_rows: bool,
 }
 
 struct ByHand {
@@ -500,7 +498,6 @@ impl ByHand {
         let counts_events = scenario.as_deref().is_some_and(edit::has_only_sums);
         self.open = Some(Open {
             counts_events,
-            keeps_rows: scenario.as_deref().is_some_and(|own| contents(own) == Contents::Rows),
             first_statement: scenario.as_deref().and_then(faultline_by_hand::statements::first_statement),
             scenario,
             playback,

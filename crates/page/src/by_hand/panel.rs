@@ -40,7 +40,7 @@ impl ByHand {
                 { self.keys_to_choose(script) }
                 { for clients.map(|client| self.client(open, script, client, figure)) }
                 if open.first_statement.is_some() && figure.is_none() {
-                    <p class="hint">{ if open.keeps_rows { text!("hand.statement-on-rows") } else { text!("hand.statement-about") } }</p>
+                    <p class="hint">{ text!("hand.statement-on-rows") }</p>
                 }
                 { self.messages(open) }
                 { self.faults(open, figure) }

@@ -19,7 +19,7 @@ struct TableForm<'t> {
 
 impl Tables {
     pub(super) fn form(&self, schema: &Schema, part: usize) -> Html {
-        let own = schema.tables.iter().enumerate().filter(|(_, table)| table.part == part);
+        let own = schema.declared().filter(|(_, table)| table.part == part);
         let form = |(index, table): (usize, &Table)| {
             let id = format!("table-{}-{index}", self.store.cluster);
             TableForm { table, id, edit: self.act.reform(move |edit| Act::EditTable(index, edit)) }.view()

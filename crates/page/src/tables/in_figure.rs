@@ -75,7 +75,7 @@ impl Component for Listing {
                 set_tables(
                     &mut scenario,
                     &StoreId { cluster: props.cluster, key: store.key.clone() },
-                    &store.text,
+                    &store.source.tables,
                 );
             }
             self.plan(props, scenario);
@@ -105,8 +105,8 @@ impl Component for Listing {
     fn view(&self, context: &Context<Self>) -> Html {
         let props = context.props();
         let stores = self.model.stores.iter().enumerate();
-        let stores =
-            stores.filter(|(_, store)| !store.text.is_empty() || props.editable.contains(&store.key));
+        let stores = stores
+            .filter(|(_, store)| !store.source.tables.is_empty() || props.editable.contains(&store.key));
         html! {
             <div class="live-tables">
                 <div>{ for stores.map(|(part, store)| self.store(context, part, store)) }</div>
@@ -127,11 +127,12 @@ impl Listing {
         let title = text!("tables.of", part = store.title);
         if !props.editable.contains(&store.key) {
             return html! {
-                <details open={!props.is_narrow || store.text.lines().count() <= OPEN_LINES_MAX}><summary>{ title }</summary><pre lang="en" tabindex="0">{ store.text.trim().to_string() }</pre></details>
+                <details open={!props.is_narrow || store.source.tables.lines().count() <= OPEN_LINES_MAX}><summary>{ title }</summary><pre lang="en" tabindex="0">{ store.source.tables.trim().to_string() }</pre></details>
             };
         }
         let error = self.model.tables.as_ref().err().filter(|(own, _)| *own == part);
-        let (key, rows) = (store.key.clone(), (store.text.lines().count() + 1).clamp(4, 24).to_string());
+        let (key, rows) =
+            (store.key.clone(), (store.source.tables.lines().count() + 1).clamp(4, 24).to_string());
         let oninput = link.callback(move |event: InputEvent| {
             Act::Type(key.clone(), event.target_unchecked_into::<HtmlTextAreaElement>().value())
         });
@@ -145,11 +146,11 @@ impl Listing {
                     { text!("figure.edit-tables", part = store.title) }
                     <KeepTyped name={format!("tables of {}", store.key)} is_applied=true>
                         <textarea lang="en" spellcheck="false" autocapitalize="off" aria-invalid={error.map(|_| "true")}
-                            {rows} value={store.text.clone()} {oninput} onchange={link.callback(|_| Act::Apply)} />
+                            {rows} value={store.source.tables.clone()} {oninput} onchange={link.callback(|_| Act::Apply)} />
                     </KeepTyped>
                 </label>
                 if let Some((_, error)) = error { <p class="refused" role="alert">{ error.to_string() }</p> }
-                if store.text != original { <button onclick={reset}>{ text!("figure.reset-tables") }</button> }
+                if store.source.tables != original { <button onclick={reset}>{ text!("figure.reset-tables") }</button> }
             </>
         }
     }

@@ -237,7 +237,7 @@ impl Tables {
         self.store.cluster = self.store.cluster.min(self.models.len() - 1);
         let model = self.models[self.store.cluster].1.clone();
         if self.shown_store().is_none() {
-            let first = model.stores.iter().min_by_key(|store| store.text.is_empty());
+            let first = model.stores.iter().min_by_key(|store| store.source.tables.is_empty());
             self.store.key = first.map(|store| store.key.clone()).unwrap_or_default();
         }
         if self.chosen.as_ref().is_none_or(|name| model.request(name).is_none()) {
@@ -294,21 +294,17 @@ impl Tables {
             }
             Act::SetShards(typed) => tables::set_shards(scenario, &self.store, &typed)?,
             Act::UseExample => {
-                let example = self.shown_store().map_or("", |(_, store)| store::example(store.store));
+                let example = self.shown_store().map_or("", |(_, store)| store::example(store.source.store));
                 tables::set_tables(scenario, &self.store, example);
             }
             Act::AddTable => {
-                if let Some((data, (part, store))) = model.data_for_form().zip(self.shown_store()) {
-                    tables::set_tables(
-                        scenario,
-                        &self.store,
-                        &with_new_table(&data.schema, part, store.store),
-                    );
+                if let Some((schema, (_, store))) = model.schema_for_form().zip(self.shown_store()) {
+                    tables::set_tables(scenario, &self.store, &with_new_table(schema, &store.source));
                 }
             }
             Act::EditTable(table, edit) => {
-                let Some(data) = model.data_for_form() else { return Ok(()) };
-                tables::set_tables(scenario, &self.store, &edited(&data.schema, table, edit)?);
+                let Some(schema) = model.schema_for_form() else { return Ok(()) };
+                tables::set_tables(scenario, &self.store, &edited(schema, table, edit)?);
                 DesignModel::of(scenario, self.store.cluster).tables.map_err(|(_, error)| error.message)?;
             }
             Act::AddRequest => {

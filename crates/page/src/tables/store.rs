@@ -17,7 +17,7 @@ pub(super) fn example(store: Store) -> &'static str {
 }
 
 fn placement(store: &StoreModel) -> String {
-    match (store.store, store.shards.0.len()) {
+    match (store.source.store, store.source.shards.len()) {
         (Store::Ring, _) => text!("tables.store.ring").to_string(),
         (_, 1) => text!("tables.store.one").to_string(),
         (kind, _) => text!("tables.store.shards", is_hashed = kind == Store::HashShards),
@@ -40,7 +40,7 @@ impl Tables {
         let list = |title: String, entries: Vec<String>| {
             html! { if !entries.is_empty() { <details><summary>{ title }</summary><ul>{ for entries.into_iter().map(|entry| html! { <li>{ entry }</li> }) }</ul></details> } }
         };
-        let (label, text) = (text!("tables.shards").to_string(), store.shards.0.len().to_string());
+        let (label, text) = (text!("tables.shards").to_string(), store.source.shards.len().to_string());
         let shards = NameField { class: "", label, hint: "", text, done: self.act.reform(Act::SetShards) };
         let (skipped, unchecked) = (model.skipped(store), model.unchecked_keys());
         let scale = Some(model.scale()).filter(|scale| *scale > 1);
@@ -52,26 +52,25 @@ impl Tables {
             <section class={classes!("tables-store", hue)} aria-label={text!("tables.of", part = store.title)}>
                 <div class="tables-line">
                     { self.store_list() }
-                    if model.data_for_form().is_some() || model.database.is_none() {
+                    if model.can_rewrite() {
                         <span class="tables-modes">{ mode(text!("tables.as-text"), false) }{ mode(text!("tables.as-form"), true) }</span>
                     }
                 </div>
                 <div class="tables-placement">
-                    if store.store != Store::Ring { <label>{ name_field(format!("shards-{}-{}", self.store.cluster, store.key), shards) }{ text!("tables.shards") }</label> }
+                    if store.source.store != Store::Ring { <label>{ name_field(format!("shards-{}-{}", self.store.cluster, store.key), shards) }{ text!("tables.shards") }</label> }
                     <p class="hint">{ placement(store) }</p>
                 </div>
-                if let Some(data) = model.data_for_form().filter(|_| self.shows_form) {
-                    { self.form(&data.schema, part) }
+                if let Some(schema) = model.schema_for_form().filter(|_| self.shows_form) {
+                    { self.form(schema, part) }
                 } else {
                     { self.sql_field(("tables-text", text!("tables.of", part = store.title)), faultline_board::tables::tables_of(&self.scenario, &self.store).to_string(), error.is_some(), Act::TypeTables) }
-                    if store.text.trim().is_empty() {
-                        <p class="hint">{ text!("tables.paste", is_ring = store.store == Store::Ring) }</p>
+                    if store.source.tables.trim().is_empty() {
+                        <p class="hint">{ text!("tables.paste", is_ring = store.source.store == Store::Ring) }</p>
                         <div><button onclick={self.act.reform(|_| Act::UseExample)}>{ text!("tables.example") }</button></div>
                     }
                 }
                 if let Some(error) = error { <p class="tables-notice refused" role="alert">{ error }</p> }
-                if let Some(why) = &model.without_rows { <p class="hint">{ text!("tables.without-rows", why) }</p> }
-                if props.owns_requests && (model.database.is_some() || !rules.is_empty()) {
+                if props.owns_requests && (model.database().is_some() || !rules.is_empty()) {
                     <details class="tables-rules" open={!rules.is_empty()}>
                         <summary>{ text!("tables.rules") }</summary>
                         <p class="hint">{ text!("tables.rules.about") }</p>
@@ -81,7 +80,7 @@ impl Tables {
                 }
                 { list(text!("tables.rows.across", count = unchecked.len()), unchecked) }
                 { list(text!("tables.skipped", count = skipped.len()), skipped) }
-                { list(text!("tables.syntax").to_string(), syntax(store.store)) }
+                { list(text!("tables.syntax").to_string(), syntax(store.source.store)) }
                 { list(simplified, model.simplifications()) }
             </section>
         }

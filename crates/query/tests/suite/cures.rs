@@ -1,9 +1,8 @@
 //! Each cure gives tables and statements that can be planned, and removes the cost that it is offered for.
 
-use crate::{data, explained};
-use faultline_query::cures::{CureKind, cures};
-use faultline_query::trial::Cost;
-use faultline_tables::data::Data;
+use crate::{Data, cures, data, explained};
+use faultline_query::cures::CureKind;
+use faultline_query::explanation::Cost;
 use faultline_tables::schema::Store;
 
 const TABLES: &str = "

@@ -1,23 +1,48 @@
-//! The tests of this crate, in one binary. `crates/report/tests/suite/tables_oracle.rs` compares results with SQLite.
+//! The tests of this crate, in one binary.
 
 mod cures;
 mod declarations;
 mod plans;
 
+use faultline_query::cures::Cure;
 use faultline_query::explanation::{Explanation, explain};
-use faultline_query::trial::{Shards, mean_costs};
-use faultline_query::{QueryError, plan_request, read_tables};
-use faultline_tables::data::{Data, Scale};
+use faultline_query::{QueryError, open, with_request};
+use faultline_rows::splitter::Syntax;
+use faultline_tables::database::{Database, Detail, Source, StoreSource, even_shards};
 use faultline_tables::schema::Store;
+use std::rc::Rc;
 
-fn data(tables: &str, store: Store) -> Data {
-    let schema = read_tables(tables, store).unwrap_or_else(|error| panic!("{error}\n{tables}")).schema;
-    let scale = Scale::to_fit(&schema, 5_000);
-    Data::new(schema, scale)
+type Data = Rc<dyn Database>;
+
+/// Returns a store with four shards, if it can have any. Only PostgreSQL has partial indexes.
+fn source(tables: &str, store: Store) -> StoreSource {
+    let syntax = if tables.to_uppercase().contains("WHERE (") { Syntax::PostgreSql } else { Syntax::MySql };
+    match store {
+        Store::Ring => StoreSource::ring(tables),
+        Store::Unsharded => StoreSource::alone(store, syntax, tables, even_shards(1)),
+        _ => StoreSource::alone(store, syntax, tables, even_shards(4)),
+    }
 }
 
-/// Explains one statement on four shards.
+fn read_tables(tables: &str, store: Store) -> Result<Data, QueryError> {
+    faultline_query::read_tables(source(tables, store))
+}
+
+fn data_in(detail: Detail, tables: &str, store: Store) -> Data {
+    open(&Source { stores: vec![source(tables, store)], requests: Vec::new(), detail })
+        .unwrap_or_else(|error| panic!("{error:?}\n{tables}"))
+}
+
+fn data(tables: &str, store: Store) -> Data {
+    data_in(Detail::Run, tables, store)
+}
+
 fn explained(data: &Data, statement: &str) -> Result<Explanation, QueryError> {
-    let plan = plan_request(data, &[statement]).map_err(|(_, error)| error)?;
-    Ok(explain(data, &plan.statements[0], mean_costs(data, &plan, &|_| Shards::even(4)).1))
+    let database = with_request(data.source(), &[statement.to_string()])?;
+    Ok(explain(&*database, database.trial(0).map_err(|error| QueryError::invalid(error.message))?))
+}
+
+fn cures(data: &Data, texts: &[String]) -> Vec<Cure> {
+    let trial = with_request(data.source(), texts).ok().and_then(|own| own.trial(0).ok());
+    faultline_query::cures::cures(&**data, texts, trial.as_ref())
 }

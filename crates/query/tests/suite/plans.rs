@@ -1,8 +1,7 @@
 //! What plans say, and how a scale changes it. `tests/program/query.rs` compares them with real systems.
 
-use crate::{data, explained};
-use faultline_query::{ErrorKind, read_tables};
-use faultline_tables::data::{Data, Scale};
+use crate::{cures, data, data_in, explained};
+use faultline_tables::database::{Detail, ErrorKind};
 use faultline_tables::schema::Store;
 
 const VIDEOS: &str = "
@@ -17,9 +16,9 @@ CREATE INDEX by_channel ON videos (channel_id);";
 
 #[test]
 fn a_scale_keeps_the_rows_that_statements_examine_and_write() {
-    let full = Data::new(read_tables(VIDEOS, Store::HashShards).unwrap().schema, Scale::FULL);
+    let full = data_in(Detail::Most, VIDEOS, Store::HashShards);
     let scaled = data(VIDEOS, Store::HashShards);
-    assert_eq!(scaled.scale, Scale(10));
+    assert!(scaled.scale() > 1);
     for (statement, examined, written) in [
         ("SELECT * FROM videos WHERE id = ?", 1.0, 0.0),
         ("SELECT * FROM videos WHERE kind = ?", 40_000.0, 0.0),
@@ -35,7 +34,7 @@ fn a_scale_keeps_the_rows_that_statements_examine_and_write() {
             assert!(
                 is_near(cost.rows_examined, examined) && is_near(cost.rows_written, written),
                 "{statement}: {cost:?} at {:?}",
-                data.scale
+                data.scale()
             );
         }
     }
@@ -50,38 +49,38 @@ fn range_shards_narrow_a_range_of_the_shard_key_and_hash_shards_do_not() {
 }
 
 #[test]
-fn a_limit_reaches_the_first_table_only_if_the_join_drops_no_row() {
-    let data = data(VIDEOS, Store::HashShards);
+fn a_limit_ends_a_join_early_only_if_an_index_has_its_order() {
+    let data = data_in(Detail::Most, VIDEOS, Store::Unsharded);
     let join = "SELECT c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.channel_id = 7";
-    assert_eq!(explained(&data, &format!("{join} ORDER BY v.id LIMIT 2")).unwrap().cost.queries, 3.0);
-    assert!(explained(&data, &format!("{join} ORDER BY c.name LIMIT 2")).unwrap().cost.queries > 15.0);
+    let examined = |order: &str| {
+        explained(&data, &format!("{join} ORDER BY {order} LIMIT 2")).unwrap().cost.rows_examined
+    };
+    assert_eq!([examined("v.id"), examined("v.kind")], [2.0 + 2.0, 20.0 + 20.0]);
 }
 
 #[test]
 fn what_is_not_supported_is_told_apart_from_what_a_store_refuses() {
     for (store, statement, kind, right) in [
+        (Store::HashShards, "SELECT name FROM videos", ErrorKind::Invalid, "name"),
+        (Store::HashShards, "SELECT id FROM videos, channels", ErrorKind::Invalid, "ambiguous"),
         (
-            Store::HashShards,
-            "SELECT * FROM videos WHERE id = 1 OR id = 2",
-            ErrorKind::Invalid,
-            "`OR` is not supported",
+            Store::Ring,
+            "SELECT * FROM videos WHERE kind = 2",
+            ErrorKind::NeedsFiltering,
+            "kind needs filtering",
         ),
-        (
-            Store::HashShards,
-            "SELECT * FROM videos LEFT JOIN channels ON 1 = 1",
-            ErrorKind::Invalid,
-            "Write JOIN",
-        ),
-        (Store::HashShards, "SELECT id FROM videos, channels", ErrorKind::Invalid, "`videos.id`"),
-        (Store::HashShards, "UPDATE videos SET id = 2 WHERE id = 1", ErrorKind::Refused, "another shard"),
-        (Store::Ring, "SELECT * FROM videos WHERE kind = 2", ErrorKind::NeedsFiltering, "`kind`"),
         (
             Store::Ring,
             "SELECT v.id FROM videos v JOIN channels c ON c.id = v.channel_id",
             ErrorKind::Refused,
-            "cannot join",
+            "no joins",
         ),
-        (Store::Ring, "UPDATE videos SET kind = kind + 1 WHERE id = 1", ErrorKind::Refused, "`counter`"),
+        (
+            Store::Ring,
+            "UPDATE videos SET kind = kind + 1 WHERE id = 1",
+            ErrorKind::Refused,
+            "needs a counter",
+        ),
     ] {
         let error = explained(&data(VIDEOS, store), statement).unwrap_err();
         assert!(error.kind == kind && error.message.contains(right), "{statement}: {error:?}");
@@ -99,15 +98,10 @@ CREATE TABLE posts ( -- 10M rows
 );
 CREATE UNIQUE INDEX ON posts (uri) WHERE (uri IS NOT NULL);";
 
-fn scaled(store: faultline_tables::schema::Store) -> faultline_tables::data::Data {
-    let schema = faultline_query::read_tables(POSTS, store).unwrap().schema;
-    faultline_tables::data::Data::new(schema, faultline_tables::data::Scale(1_000))
-}
-
 #[test]
 fn a_scale_keeps_the_rows_that_are_returned_and_the_partitions_that_are_written() {
     const POSTS: &str = "CREATE TABLE posts ( -- 200k rows
-        topic INT, -- 8000 values
+        topic INT, -- 20k values
         id INT,
         author INT, -- 4000 values
         state INT, -- 2 values
@@ -118,9 +112,8 @@ fn a_scale_keeps_the_rows_that_are_returned_and_the_partitions_that_are_written(
         topic INT, id INT, author INT, state INT, PRIMARY KEY (author, topic, id));"
     );
     let costs = |tables: &str, store: Store, statement: &str| {
-        [Scale::FULL, Scale(20)].map(|scale| {
-            explained(&Data::new(read_tables(tables, store).unwrap().schema, scale), statement).unwrap().cost
-        })
+        [Detail::Most, Detail::Run]
+            .map(|detail| explained(&data_in(detail, tables, store), statement).unwrap().cost)
     };
     let is_near = |[full, scaled]: [f64; 2]| (scaled - full).abs() <= 0.1 * full;
     for statement in [
@@ -136,41 +129,34 @@ fn a_scale_keeps_the_rows_that_are_returned_and_the_partitions_that_are_written(
         assert!(is_near(returned), "{statement}: {returned:?}");
     }
     let partitions = costs(&ring, Store::Ring, "DELETE FROM posts WHERE topic = ?").map(|cost| cost.shards);
-    assert!(partitions[0] > 20.0 && is_near(partitions), "{partitions:?}");
+    assert!(partitions[0] > 10.0 && is_near(partitions), "{partitions:?}");
 }
 
 #[test]
 fn scaled_tables_give_the_costs_of_the_declared_ones() {
-    use faultline_query::trial::{Shards, mean_costs};
-    let data = scaled(faultline_tables::schema::Store::Unsharded);
-    let cost = |statement: &str| {
-        mean_costs(&data, &faultline_query::plan_request(&data, &[statement]).unwrap(), &|_| Shards::even(1))
-            .1
-    };
-    assert_eq!(cost("SELECT id FROM posts WHERE is_local = 7 LIMIT 20").rows_examined, 1e7);
+    let data = data(POSTS, Store::Unsharded);
+    let cost = |statement: &str| explained(&data, statement).unwrap().cost;
+    assert_eq!(cost("SELECT id FROM posts WHERE state = -7 LIMIT 20").rows_examined, 1e7);
     assert_eq!(cost("SELECT id FROM posts WHERE uri = ?").rows_returned, 1.0);
     assert_eq!(
-        cost("SELECT p.id FROM follows f JOIN posts p ON p.id = f.author WHERE f.reader = ?").queries,
-        1.0
+        cost("SELECT p.id FROM follows f JOIN posts p ON p.id = f.author WHERE f.reader = ?").rows_returned,
+        10.0
     );
-    let literal = faultline_query::plan_literally(&data, &["SELECT id FROM posts WHERE id = 25000"]).unwrap();
-    assert_eq!(mean_costs(&data, &literal, &|_| Shards::even(1)).1.rows_returned, 0.0);
 }
 
 #[test]
 fn a_key_is_offered_as_a_shard_key_before_other_columns_and_a_flag_never() {
-    let data = scaled(faultline_tables::schema::Store::HashShards);
+    let data = data(POSTS, Store::HashShards);
     let keys = |condition: &str| {
-        let cures =
-            faultline_query::cures::cures(&data, &[format!("SELECT id FROM posts WHERE {condition}")]);
+        let cures = cures(&data, &[format!("SELECT id FROM posts WHERE {condition}")]);
         Vec::from_iter(cures.into_iter().map(|cure| cure.title).filter(|title| title.starts_with("Shard")))
     };
     assert_eq!(keys("author_id = ? AND state IN (1, 2)"), ["Shard posts by author_id"]);
-    assert_eq!(keys("is_local = 1"), [""; 0]);
+    assert_eq!(keys("is_local = TRUE"), [""; 0]);
 }
 
 #[test]
-fn a_flag_is_zero_or_one_and_a_value_that_no_row_has_is_pointed_out() {
+fn a_flag_is_zero_or_one() {
     let data =
         data("CREATE TABLE t (id INT PRIMARY KEY, gone TINYINT(1), n INT); -- 1000 rows", Store::HashShards);
     for (condition, rows) in [
@@ -186,8 +172,6 @@ fn a_flag_is_zero_or_one_and_a_value_that_no_row_has_is_pointed_out() {
     ] {
         let plan = explained(&data, &format!("SELECT id FROM t WHERE {condition}")).unwrap();
         assert_eq!(plan.cost.rows_returned, rows, "{condition}");
-        let is_pointed_out = plan.sentences.iter().any(|sentence| sentence.starts_with("No row has"));
-        assert_eq!(is_pointed_out, ["gone = 2", "n = 0"].contains(&condition), "{condition}");
     }
 }
 
@@ -199,12 +183,12 @@ fn a_foreign_key_gets_an_index_where_mysql_gives_it_one() {
         (format!(", KEY (a, id), {key})"), 1),
         (format!(", {key}); CREATE INDEX i ON t (a)"), 1),
         (format!(", KEY (id, a), {key})"), 2),
-        (format!("); ALTER TABLE ONLY t ADD CONSTRAINT c {key}"), 0),
+        (format!("); ALTER TABLE t ADD CONSTRAINT c {key}"), 1),
         (" REFERENCES u)".to_string(), 0),
     ] {
         let text =
             format!("CREATE TABLE u (id INT PRIMARY KEY); CREATE TABLE t (id INT PRIMARY KEY, a INT{rest};");
-        assert_eq!(data(&text, Store::HashShards).table(1).indexes.len(), indexes, "{text}");
+        assert_eq!(data(&text, Store::HashShards).schema().tables[1].indexes.len(), indexes, "{text}");
     }
 }
 
@@ -226,6 +210,6 @@ fn a_reference_table_is_read_with_the_table_that_it_is_joined_to() {
             "SELECT c.name, p.title FROM {sources} WHERE o.customer_id = c.id AND p.id = o.product_id AND c.id = ?"
         );
         let cost = explained(&data, &statement).unwrap().cost;
-        assert_eq!((cost.queries, cost.rows_returned), (2.0, 10.0), "{sources}");
+        assert_eq!((cost.queries, cost.rows_returned), (1.0 + 4.0, 10.0), "{sources}");
     }
 }

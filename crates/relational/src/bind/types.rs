@@ -31,6 +31,8 @@ pub fn collation_named(name: &str) -> Result<Collation> {
 impl Binder<'_> {
     pub fn type_of(&self, named: &Named) -> Result<Type> {
         let is_mysql = self.dialect.is_mysql();
+        let (has_mysql_types, has_postgresql_types) =
+            (is_mysql || self.schema.is_lenient, !is_mysql || self.schema.is_lenient);
         let int = |bits: u8, is_unsigned: bool| Type::Int { bits, is_unsigned };
         let digits =
             |digits: &Option<u64>| digits.map_or(if is_mysql { 0 } else { 6 }, |digits| digits.min(6) as u8);
@@ -46,16 +48,18 @@ impl Binder<'_> {
         Ok(match named {
             Named::Bool | Named::Boolean if is_mysql => int(8, false),
             Named::Bool | Named::Boolean => Type::Bool,
-            Named::TinyInt(_) if is_mysql => int(8, false),
-            Named::TinyIntUnsigned(_) if is_mysql => int(8, true),
+            Named::TinyInt(_) if has_mysql_types => int(8, false),
+            Named::TinyIntUnsigned(_) if has_mysql_types => int(8, true),
             Named::SmallInt(_) | Named::Int2(_) => Type::SMALLINT,
-            Named::SmallIntUnsigned(_) if is_mysql => int(16, true),
-            Named::MediumInt(_) if is_mysql => int(24, false),
-            Named::MediumIntUnsigned(_) if is_mysql => int(24, true),
+            Named::SmallIntUnsigned(_) if has_mysql_types => int(16, true),
+            Named::MediumInt(_) if has_mysql_types => int(24, false),
+            Named::MediumIntUnsigned(_) if has_mysql_types => int(24, true),
             Named::Int(_) | Named::Integer(_) | Named::Int4(_) => Type::INT,
-            Named::IntUnsigned(_) | Named::IntegerUnsigned(_) if is_mysql => int(32, true),
+            Named::IntUnsigned(_) | Named::IntegerUnsigned(_) if has_mysql_types => int(32, true),
             Named::BigInt(_) | Named::Int8(_) | Named::Signed | Named::SignedInteger => Type::BIGINT,
-            Named::BigIntUnsigned(_) | Named::Unsigned | Named::UnsignedInteger if is_mysql => int(64, true),
+            Named::BigIntUnsigned(_) | Named::Unsigned | Named::UnsignedInteger if has_mysql_types => {
+                int(64, true)
+            }
             Named::Decimal(size) | Named::Numeric(size) | Named::Dec(size) => match *size {
                 ExactNumberInfo::None if is_mysql => decimal(10, 0)?,
                 ExactNumberInfo::None => Type::NUMERIC,
@@ -71,7 +75,7 @@ impl Binder<'_> {
             | Named::Double(ExactNumberInfo::None)
             | Named::DoublePrecision => Type::Double,
             Named::Char(own) | Named::Character(own) => text(length(own).or(Some(1)), true),
-            Named::Varchar(None) if self.dialect.is_mysql() => {
+            Named::Varchar(None) if !has_postgresql_types => {
                 fail!(SYNTAX, "MySQL needs a length, as in VARCHAR(255)")
             }
             Named::Varchar(own)
@@ -87,17 +91,20 @@ impl Binder<'_> {
             Named::Time(own, ast::TimezoneInfo::None | ast::TimezoneInfo::WithoutTimeZone) => {
                 Type::Time { digits: digits(own) }
             }
-            Named::Datetime(own) if is_mysql => Type::Timestamp { digits: digits(own), has_zone: false },
+            Named::Datetime(own) if has_mysql_types => {
+                Type::Timestamp { digits: digits(own), has_zone: false }
+            }
             Named::Timestamp(own, zone) => Type::Timestamp {
                 digits: digits(own),
                 has_zone: matches!(zone, ast::TimezoneInfo::WithTimeZone | ast::TimezoneInfo::Tz),
             },
-            Named::Interval { fields: None, .. } if !is_mysql => Type::Interval,
-            Named::Uuid if !is_mysql => Type::Uuid,
+            Named::Interval { fields: None, .. } if has_postgresql_types => Type::Interval,
+            Named::Uuid if has_postgresql_types => Type::Uuid,
             Named::JSON => Type::Json { is_binary: is_mysql },
-            Named::JSONB if !is_mysql => Type::JSON,
+            Named::JSONB if has_postgresql_types => Type::JSON,
+            Named::String(_) if self.schema.is_lenient => text(None, false),
             Named::Regclass => text(None, false),
-            Named::Enum(members, _) if is_mysql => {
+            Named::Enum(members, _) if has_mysql_types => {
                 let label = |(ast::EnumMember::Name(label) | ast::EnumMember::NamedValue(label, _)): &ast::EnumMember| label.as_str().into();
                 Type::Enum(Rc::new(Enumeration {
                     name: String::new(),
@@ -105,7 +112,7 @@ impl Binder<'_> {
                 }))
             }
             Named::Array(ast::ArrayElemTypeDef::SquareBracket(element, _))
-                if !is_mysql && !matches!(**element, Named::Array(_)) =>
+                if has_postgresql_types && !matches!(**element, Named::Array(_)) =>
             {
                 Type::Array(Rc::new(self.type_of(element)?))
             }
@@ -122,6 +129,12 @@ impl Binder<'_> {
                     Type::Enum(Rc::clone(own))
                 }
                 name if name == "citext" => Type::text(crate::Dialect::MySql),
+                name if self.schema.is_lenient && name == "timeuuid" => Type::Uuid,
+                name if self.schema.is_lenient
+                    && ["counter", "varint", "long", "number"].contains(&name.as_str()) =>
+                {
+                    Type::BIGINT
+                }
                 name => fail!(NO_OBJECT, "type {name} does not exist, or is not supported"),
             },
             _ => fail!(

@@ -10,14 +10,16 @@
 
 use super::domains::unique_keys;
 use super::generate::quantile;
+use super::mix;
 use super::samples::Sampler;
-use super::{Tables, mix};
+use super::tables::Tables;
 use crate::bind::{Action, Bound, Conflict, Main, Modify};
 use crate::expr::{Comparison, Expr, Op, Source};
 use crate::plan::Plan;
 use crate::schema::Table;
 use crate::types::Type;
 use faultline_rows::value::{Row, Value};
+use faultline_tables::outline::{Operand, Operator, Outline, Verb};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
@@ -145,6 +147,33 @@ impl<'t> Uses<'t> {
         }
         exprs.into_iter().for_each(|expr| self.collect_conditions(expr, &scanned, step));
         writes.into_iter().for_each(|write| self.collect_written(write, step));
+    }
+
+    /// Finds the uses of parameters in a statement for a ring.
+    pub fn collect_outline(&mut self, outline: &Outline, step: usize) {
+        let table = &self.tables.schema.tables[outline.tables[0]];
+        let mut add = |operand: &Operand, role: Role, column: usize| {
+            let row = (step, if role == Role::Inserted { usize::MAX } else { 0 });
+            if let Operand::Parameter(parameter) = operand {
+                self.all.push(Use { parameter: *parameter, role, table: Rc::clone(table), column, row });
+            }
+        };
+        for condition in &outline.conditions {
+            let role = match condition.operator {
+                Operator::Greater | Operator::AtLeast => Role::AtLeast,
+                Operator::Less | Operator::AtMost => Role::AtMost,
+                Operator::Equal | Operator::NotEqual => Role::Equal,
+            };
+            condition.operands.iter().for_each(|operand| add(operand, role, condition.column.column));
+        }
+        let role = if outline.verb == Verb::Insert { Role::Inserted } else { Role::Assigned };
+        outline.written.iter().for_each(|(column, operand)| add(operand, role, *column));
+    }
+
+    /// Returns the column to which a parameter is written, unless a condition decides its value.
+    pub fn written_column(&self, parameter: usize) -> Option<String> {
+        let own = self.decisive(parameter).filter(|own| own.role >= Role::Upserted)?;
+        Some(own.table.columns[own.column].name.clone())
     }
 
     fn collect_conditions(&mut self, expr: &Expr, scanned: &BTreeMap<Source, Rc<Table>>, step: usize) {

@@ -69,7 +69,7 @@ pub fn references(table: &Table, schema: &Schema, hints: &Hints, dialect: Dialec
         Some(Reference { columns: key.columns.clone(), parent, parent_columns: key.parent_columns.clone() })
     });
     let hinted = hints.references.iter().filter_map(|(column, parent, parent_column)| {
-        let parent = Rc::clone(schema.find_table(parent)?);
+        let parent = Rc::clone(schema.tables.iter().find(|own| own.name.eq_ignore_ascii_case(parent))?);
         let named = parent_column.as_ref().map(|name| parent.find_column(name, dialect));
         let parent_columns = vec![named.unwrap_or(parent.primary_key().first().copied())?];
         let column = table.find_column(column, dialect)?;
@@ -112,6 +112,21 @@ impl Domains {
     pub fn of(&self, table: IndexId, column: usize) -> Option<(&Domain, usize)> {
         let mut all = self.of_tables.get(&table)?.iter();
         all.find_map(|domain| Some((domain, domain.columns.iter().position(|own| *own == column)?)))
+    }
+
+    /// Gives a column the values of the one that it copies, unless it has those of a reference.
+    pub fn share(&mut self, (table, column): (&Table, usize), (source, original): (IndexId, usize)) {
+        let Some((domain, place)) = self.of(source, original) else { return };
+        let tuples =
+            domain.tuples.iter().map(|tuple| Row::from([table.typed(column, &tuple[place])])).collect();
+        let shared = Domain { columns: vec![column], tuples, more: domain.more.clone(), ..*domain };
+        if let Some(own) = self
+            .of_tables
+            .get_mut(&table.id)
+            .and_then(|all| all.iter_mut().find(|own| own.columns == [column]))
+        {
+            *own = shared;
+        }
     }
 
     /// Gives each column of a table its domain. The tables that it refers to should have their rows by then.

@@ -2,6 +2,7 @@
 
 use super::Dataset;
 use super::domains::columns_in;
+use super::template::Template;
 use crate::bind::{Action, Bound, Main, Modify};
 use crate::expr::{Comparison, Expr, OWN_ROW, Op};
 use crate::plan::{Access, Plan, Scan, SortKey};
@@ -10,21 +11,26 @@ use crate::planner::access::{choose, equal_values};
 use crate::planner::reach::{Reach, given_values, reach, routed_scans};
 use crate::schema::{ForeignKey, Index, Placement, Serves, Table};
 use faultline_rows::answer::SqlError;
-use faultline_rows::database::{TableScan, Trial, TrialRoute};
 use faultline_rows::storage::Purpose;
+use faultline_rows::value::{Row, Value};
+use faultline_tables::outline::{Item, Outline, Verb};
+use faultline_tables::request::Prepared;
+use faultline_tables::schema::ColumnId;
+use faultline_tables::trial::{self, TableScan, Trial, TrialRoute};
 use std::rc::Rc;
 
 /// The fewest values with which a column spreads rows over shards.
 const SHARD_KEY_VALUES_MIN: u64 = 16;
 
-/// Returns each statement of a request, bound with typical arguments.
-fn bound_statements(dataset: &Dataset, request: usize) -> Result<Vec<Bound>, SqlError> {
-    let (tables, Some(Some(own))) = (&dataset.tables, dataset.requests.get(request)) else {
-        return Ok(Vec::new());
-    };
-    let sample = Vec::from_iter(own.draws.iter().map(|draw| draw.value(1, 0, false)));
-    let bound = own.statements.iter().map(|template| template.statement(&sample).bound(&tables.schema));
-    bound.map(|bound| bound.map_err(|error| error.in_dialect(tables.dialect))).collect()
+/// Binds a statement, unless it is for a ring. Also returns its dialect.
+fn bound(
+    dataset: &Dataset,
+    template: &Template,
+    arguments: &Row,
+) -> Result<Option<(Bound, crate::Dialect)>, SqlError> {
+    let store = dataset.shared.tables.store_at(template.target().part).expect("a statement has its store");
+    let bound = template.statement(arguments).map(|own| own.bound(&store.schema)).transpose();
+    Ok(bound.map_err(|error| error.in_dialect(store.dialect))?.map(|bound| (bound, store.dialect)))
 }
 
 fn optimized(bound: &Bound, planner: Planner) -> Plan {
@@ -37,35 +43,113 @@ fn optimized(bound: &Bound, planner: Planner) -> Plan {
 }
 
 pub(super) fn plan(dataset: &Dataset, request: usize) -> Result<Trial, SqlError> {
-    let (mut trial, dialect) = (Trial::default(), dataset.tables.dialect);
-    // With so many shards, different values hardly ever share one.
-    let ranges = Vec::from_iter((0..1024_u32).map(|shard| shard << 22..=shard << 22 | u32::MAX >> 10));
-    for bound in bound_statements(dataset, request)? {
-        optimized(&bound, Planner { dialect, shards: Some(&ranges) }).walk(&mut |plan| {
-            trial.routes.extend(if let Plan::Remote(remote) = plan { Some(route(remote)) } else { None })
-        });
-        let (plan, mut order) = (optimized(&bound, Planner { dialect, shards: None }), &[][..]);
-        plan.walk(&mut |plan| match plan {
-            Plan::Scan(scan) => trial.scans.push(described(dataset, scan, std::mem::take(&mut order))),
-            Plan::Sort { keys, input } => {
-                trial.is_sorted = true;
-                order = if matches!(**input, Plan::Scan(_)) { keys } else { &[] };
-            }
-            _ => {}
-        });
-        let main = if let Main::Modify(modify) = &bound.main { Some(&**modify) } else { None };
-        if let Some(deleted) = main.filter(|modify| matches!(modify.action, Action::Delete)) {
-            let children = dataset.tables.schema.references_to(deleted.table.id);
-            trial.scans.extend(children.map(|(child, key)| search_for_children(dataset, child, key)));
-        }
-        bound
-            .writes
+    let (mut trial, Some(Some(own))) = (Trial::default(), dataset.requests.get(request)) else {
+        return Ok(Trial::default());
+    };
+    let sample = own
+        .draws
+        .iter()
+        .map(|draw| draw.value(1, 0, false))
+        .map(|own| if own.is_null() { Value::Int(1) } else { own });
+    let (for_rings, sample) =
+        (Row::from_iter(sample), Row::from_iter(own.draws.iter().map(|draw| draw.value(1, 0, false))));
+    for template in own.templates() {
+        add_statement(
+            dataset,
+            template,
+            if template.for_ring(&sample).is_some() { &for_rings } else { &sample },
+            &mut trial,
+        )?;
+        let (tables, copies) = (&dataset.shared.tables, &dataset.shared.tables.copies);
+        let pairs = copies
+            .tables
             .iter()
-            .map(|(_, write)| write)
-            .chain(main)
-            .for_each(|modify| add_write(modify, &mut trial));
+            .map(|own| (own.source, own.holder))
+            .chain(copies.columns.iter().map(|own| (own.source, own.holder)));
+        let mut own = pairs.filter(|(source, _)| {
+            template.outlines.iter().any(|own| own.is_write() && own.tables[0] == *source)
+        });
+        trial.has_deferred_copies |= own.any(|(source, holder)| tables.is_by_workers(source, holder));
     }
     Ok(trial)
+}
+
+fn add_ring_write(dataset: &Dataset, outline: &Outline, trial: &mut Trial) {
+    let (place, table) = (outline.tables[0], &dataset.shared.tables.outline.tables[outline.tables[0]]);
+    let is_listed = |column: &usize| {
+        outline.listed(ColumnId { table: place, column: *column }).is_some_and(|all| all.len() > 1)
+    };
+    let reach = if table.shard_key.iter().any(is_listed) { trial::Reach::Some } else { trial::Reach::One };
+    let is_written =
+        |column: usize| outline.verb == Verb::Delete || outline.written.iter().any(|(own, _)| *own == column);
+    trial.writes = true;
+    trial.routes.push(TrialRoute { tables: vec![table.name.clone()], reach, lookup: None });
+    trial
+        .local_indexes_written
+        .extend(table.indexes.iter().filter(|own| is_written(own.columns[0])).map(|own| own.name.clone()));
+}
+
+pub(super) fn add_statement(
+    dataset: &Dataset,
+    template: &Template,
+    arguments: &Row,
+    trial: &mut Trial,
+) -> Result<(), SqlError> {
+    let tables = &dataset.shared.tables;
+    let Some((bound, dialect)) = bound(dataset, template, arguments)? else {
+        let ring = tables.store_of(template.target().table).ring.as_ref().zip(template.for_ring(arguments));
+        if let Some((scan, reach)) =
+            ring.and_then(|(ring, (own, arguments))| own.scan(&ring.tables, arguments))
+        {
+            trial.routes.push(TrialRoute { tables: vec![scan.table.clone()], reach, lookup: None });
+            trial.scans.push(scan);
+        }
+        template
+            .outlines
+            .iter()
+            .filter(|own| own.is_write())
+            .for_each(|own| add_ring_write(dataset, own, trial));
+        return Ok(());
+    };
+    // With so many shards, different values hardly ever share one.
+    let ranges = faultline_tables::database::even_shards(1 << 10);
+    let (distributed, mut partners) =
+        (optimized(&bound, Planner { dialect, shards: Some(&ranges) }), Vec::new());
+    distributed.walk(&mut |plan| match plan {
+        // A proxy asks only for the partners of the rows that it has.
+        Plan::Join(join) if let (Plan::Remote(_), Some([key, ..])) = (&join.right, join.keys.as_deref()) => {
+            partners.push(Expr::condition(
+                Op::In(key.order.collation),
+                vec![
+                    key.right.clone(),
+                    Expr::constant(faultline_rows::value::Value::Int(0), key.left.ty.clone()),
+                ],
+            ))
+        }
+        Plan::Remote(remote) => {
+            let own = partners
+                .iter()
+                .filter(|own| own.sources().iter().all(|source| remote.outputs().contains(source)));
+            trial.routes.push(route(&Plan::clone(remote).filtered(own.cloned().collect())))
+        }
+        _ => {}
+    });
+    let (plan, mut order) = (optimized(&bound, Planner { dialect, shards: None }), &[][..]);
+    plan.walk(&mut |plan| match plan {
+        Plan::Scan(scan) => trial.scans.push(described(dataset, scan, std::mem::take(&mut order))),
+        Plan::Sort { keys, input } => {
+            trial.is_sorted = true;
+            order = if matches!(**input, Plan::Scan(_)) { keys } else { &[] };
+        }
+        _ => {}
+    });
+    let main = if let Main::Modify(modify) = &bound.main { Some(&**modify) } else { None };
+    if let Some(deleted) = main.filter(|modify| matches!(modify.action, Action::Delete)) {
+        let children = tables.schema.references_to(deleted.table.id);
+        trial.scans.extend(children.map(|(child, key)| search_for_children(dataset, child, key)));
+    }
+    bound.writes.iter().map(|(_, write)| write).chain(main).for_each(|modify| add_write(modify, trial));
+    Ok(())
 }
 
 fn search_for_children(dataset: &Dataset, child: &Rc<Table>, key: &ForeignKey) -> TableScan {
@@ -87,11 +171,13 @@ fn route(plan: &Plan) -> TrialRoute {
     });
     let reaches = routed_scans(plan).into_iter().map(|(scan, conditions)| (reach(scan, &conditions), scan));
     let (reach, lookup) = match reaches.min_by_key(|(reach, _)| *reach) {
-        Some((Reach::One, _)) => ("one", None),
-        Some((Reach::Some, _)) => ("some", None),
-        Some((Reach::Lookup(place), scan)) => ("lookup", Some(scan.table.indexes[place].name.clone())),
-        Some((Reach::Every, _)) => ("every", None),
-        Some((Reach::Reference, _)) | None => ("reference", None),
+        Some((Reach::One, _)) => (trial::Reach::One, None),
+        Some((Reach::Some, _)) => (trial::Reach::Some, None),
+        Some((Reach::Lookup(place), scan)) => {
+            (trial::Reach::Lookup, Some(scan.table.indexes[place].name.clone()))
+        }
+        Some((Reach::Every, _)) => (trial::Reach::Every, None),
+        Some((Reach::Reference, _)) | None => (trial::Reach::Reference, None),
     };
     TrialRoute { tables, reach, lookup }
 }
@@ -100,9 +186,9 @@ fn add_write(Modify { table, action, input, .. }: &Modify, trial: &mut Trial) {
     trial.writes = true;
     if let Action::Insert { rows, .. } = action {
         let reach = match rows.len() {
-            _ if table.placement == Placement::Reference => "reference",
-            1 if matches!(input, Plan::Unit) => "one",
-            _ => "some",
+            _ if table.placement == Placement::Reference => trial::Reach::Reference,
+            1 if matches!(input, Plan::Unit) => trial::Reach::One,
+            _ => trial::Reach::Some,
         };
         trial.routes.push(TrialRoute { tables: vec![table.name.clone()], reach, lookup: None });
     }
@@ -122,8 +208,12 @@ fn add_write(Modify { table, action, input, .. }: &Modify, trial: &mut Trial) {
     }
 }
 
-/// Returns for each statement how many times more rows it returns or writes in the declared tables, and its limit.
-pub(super) fn growths(dataset: &Dataset, request: usize) -> Result<Vec<(f64, f64)>, SqlError> {
+/// Returns how many times more rows a statement returns or writes in the declared tables, and its limit.
+pub(super) fn growth_of(
+    dataset: &Dataset,
+    template: &Template,
+    arguments: &Row,
+) -> Result<(f64, f64), SqlError> {
     fn limit(plan: &Plan) -> f64 {
         match (plan, &plan.parts().0[..]) {
             (Plan::Limit { count: Some(count), .. }, _) => *count as f64,
@@ -131,16 +221,31 @@ pub(super) fn growths(dataset: &Dataset, request: usize) -> Result<Vec<(f64, f64
             _ => f64::MAX,
         }
     }
-    let planner = Planner { dialect: dataset.tables.dialect, shards: None };
-    let plans = bound_statements(dataset, request)?.into_iter().map(|bound| optimized(&bound, planner));
-    Ok(plans.map(|plan| (growth(&plan), limit(&plan))).collect())
+    if let Some((bound, dialect)) = bound(dataset, template, arguments)? {
+        let plan = optimized(&bound, Planner { dialect, shards: None });
+        return Ok((growth(&plan), limit(&plan)));
+    }
+    let (tables, outline) = (&dataset.shared.tables, template.outline());
+    let has_totals = outline.returned.iter().any(|(_, item)| matches!(item, Item::Total(..)));
+    let scale = tables.schema.tables[outline.tables[0]]
+        .scale
+        .as_ref()
+        .filter(|_| !outline.is_write() && !has_totals && !outline.finds_one(&tables.outline));
+    let factor = scale.map_or(1.0, |scale| {
+        let fixed = (0..scale.values.len()).filter(|column| {
+            outline.listed(ColumnId { table: outline.tables[0], column: *column }).is_some()
+        });
+        (scale.rows / fixed.map(|column| scale.values[column]).product::<f64>()).max(1.0)
+    });
+    Ok((factor, outline.limit.map_or(f64::MAX, |limit| limit as f64)))
 }
 
 fn growth(plan: &Plan) -> f64 {
     let of_inputs = plan.parts().0.into_iter().map(growth);
     match plan {
         Plan::Scan(scan) => scan.table.scale.as_ref().map_or(1.0, |scale| {
-            let fixed = (0..scan.table.columns.len()).filter(|column| is_equal(scan, *column));
+            let fixed = (0..scan.table.columns.len())
+                .filter(|column| is_equal(scan, *column) || scan.bounded_number() == Some(*column));
             (scale.rows / fixed.map(|column| scale.values[column]).product::<f64>()).max(1.0)
         }),
         Plan::Join(join) if join.keys.is_none() => of_inputs.product(),
@@ -149,7 +254,12 @@ fn growth(plan: &Plan) -> f64 {
                 let mut factor = f64::MAX;
                 input.walk(&mut |plan| match (plan, &group.op) {
                     (Plan::Scan(scan), Op::Column(source, column)) if scan.source == *source => {
-                        factor = scan.table.scale.as_ref().map_or(1.0, |scale| scale.values[*column]);
+                        factor = scan
+                            .table
+                            .scale
+                            .as_ref()
+                            .filter(|_| !is_equal(scan, *column))
+                            .map_or(1.0, |scale| scale.values[*column]);
                     }
                     _ => {}
                 });
@@ -200,6 +310,8 @@ fn best_columns(scan: &Scan, candidates: &[usize], order: &[SortKey]) -> Vec<usi
 
 fn described(dataset: &Dataset, scan: &Scan, order: &[SortKey]) -> TableScan {
     let (table, access, conditions) = (&scan.table, &scan.access, Vec::from_iter(&scan.conditions));
+    let tables = &dataset.shared.tables;
+    let dialect = tables.place_of(table.id).map_or(tables.dialect, |own| tables.store_of(own).dialect);
     let (index, has_range) = (&table.indexes[access.index], access.lower.is_some() || access.upper.is_some());
     let used = &index.parts[..access.equal.len() + usize::from(has_range)];
     let sought = Vec::from_iter(used.iter().flat_map(|part| columns_in(&part.value)));
@@ -220,7 +332,7 @@ fn described(dataset: &Dataset, scan: &Scan, order: &[SortKey]) -> TableScan {
             && index.columns().is_some_and(|own| own.starts_with(&best))
     };
     let cure = (!access.is_unique(index) && !table.indexes.iter().any(exists)).then(|| {
-        let (quoted, best) = (|name: &String| dataset.tables.dialect.quoted(name), names(&best));
+        let (quoted, best) = (|name: &String| dialect.quoted(name), names(&best));
         let (name, list) =
             (format!("{}_by_{}", table.name, best.join("_")), Vec::from_iter(best.iter().map(quoted)));
         (format!("CREATE INDEX {} ON {} ({});", quoted(&name), quoted(&table.name), list.join(", ")), best)
@@ -231,7 +343,7 @@ fn described(dataset: &Dataset, scan: &Scan, order: &[SortKey]) -> TableScan {
         None
     };
     let is_selective = |column: &usize| {
-        let domain = dataset.tables.domains.of(table.id, *column);
+        let domain = tables.domains.of(table.id, *column);
         given_values(scan, &conditions, *column).is_some()
             && domain.is_some_and(|(own, _)| own.declared >= SHARD_KEY_VALUES_MIN)
     };
@@ -247,8 +359,11 @@ fn described(dataset: &Dataset, scan: &Scan, order: &[SortKey]) -> TableScan {
         index: (access.index > 0)
             .then(|| index.name.clone())
             .or_else(|| (!sought.is_empty()).then(|| "PRIMARY".to_string())),
-        is_routed: lookup.is_some() || table.shard_key().into_iter().all(|column| is_equal(scan, column)),
+        is_routed: lookup.is_some()
+            || reach(scan, &conditions) == Reach::Some
+            || table.shard_key().into_iter().all(|column| is_equal(scan, column)),
         is_for_foreign_key: false,
+        is_for_copies: false,
         lookup,
         selective: sought.iter().chain(&filtered).copied().find(is_selective).map(name),
         converted: filtered.iter().copied().find(is_converted).map(name),

@@ -4,29 +4,33 @@
 //! rows that agree in its others. Every other column is spread over the rows by a permutation of its own, so that
 //! columns are independent. Large tables are generated at a smaller scale, which only weights the cost of a scan.
 
+use super::copies::{ColumnCopy, Copies, TableCopy};
 use super::domains::{Domain, Domains, Reference, Size, columns_in, references, unique_keys};
 use super::script::{Hints, Script};
-use super::{Tables, at_line, mix};
+use super::tables::StoreTables;
+use super::{at_line, mix};
 use crate::error::Result;
 use crate::execute::{Backend, Executor};
 use crate::expr::{Expr, Op};
-use crate::schema::{Generation, Placement, Scale, Schema, Table};
-use crate::types::Type;
-use faultline_rows::database::{SourceError, TableSummary};
+use crate::schema::{Generation, Placement, Ranges, Scale, Schema, Table};
 use faultline_rows::key::{IndexId, Key};
 use faultline_rows::program::Session;
 use faultline_rows::storage::{Exclusive, Storage};
-use faultline_rows::store::{Change, Content, HEADER_BYTES, Store, Stored};
+use faultline_rows::store::{Change, Content, Store, Stored};
 use faultline_rows::time::START_US;
 use faultline_rows::value::{Row, Value};
+use faultline_tables::database::{Detail, Place, Source, SourceError};
+use faultline_tables::schema::Store as StoreKind;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 /// The rows of a table whose size nothing gives. A reference table has a hundredth of them.
-const DEFAULT_ROWS: u64 = 100_000;
+pub const DEFAULT_ROWS: u64 = 100_000;
 /// Most generated rows of one table, and of all tables beyond the least size of each.
 const ROWS_MAX: u64 = 20_000;
 const ALL_ROWS_MAX: u64 = 100_000;
+/// The rows of a table of which only the schema is wanted.
+const LEAST_ROWS: u64 = 200;
 /// How often a row that breaks a check is drawn again.
 const TRIES_MAX: u64 = 30;
 
@@ -34,102 +38,144 @@ fn rows_in(store: &Store, table: IndexId) -> Rc<[Row]> {
     store.entries_of(table).filter_map(|(key, _)| store.row(key).cloned()).collect()
 }
 
-/// Adds the generated rows to those of a script. `only_for` are the statements that the tables are for, if no run needs them.
+pub struct Generated {
+    pub domains: Domains,
+    /// The declared number of each table's rows.
+    pub rows: Vec<u64>,
+    pub scale: u64,
+}
+
+/// Adds the generated rows to those of a script. `stores` has the store of each table.
 pub(super) fn complete(
-    mut script: Script,
-    only_for: Option<&str>,
-) -> std::result::Result<Tables, SourceError> {
-    let (dialect, mut schema, hints) =
-        (script.dialect, Schema::clone(&script.schema()), std::mem::take(&mut script.hints));
-    let (no_hints, filled) = (Hints::default(), script.filled.clone());
+    script: &mut Script,
+    schema: &mut Schema,
+    stores: &[&StoreTables],
+    copies: &Copies,
+    source: &Source,
+) -> std::result::Result<Generated, SourceError> {
+    let (hints, no_hints, filled) = (script.hints.clone(), Hints::default(), script.filled.clone());
     let hints_of = |table: &Table| hints.get(&table.id).unwrap_or(&no_hints);
     let declared = |table: &Table| {
         let usual = if table.placement == Placement::Reference { DEFAULT_ROWS / 100 } else { DEFAULT_ROWS };
         hints_of(table).rows.unwrap_or(if filled.contains(&table.id) || table.is_index { 0 } else { usual })
     };
-    let needed = only_for
-        .filter(|_| schema.views.is_empty())
-        .map(|text| needed_by(text, &schema, &|table| references(table, &schema, hints_of(table), dialect)));
+    let links_of = |schema: &Schema, place: usize| {
+        references(&schema.tables[place], schema, hints_of(&schema.tables[place]), stores[place].dialect)
+    };
+    let parents = Vec::from_iter((0..schema.tables.len()).map(|place| {
+        let mut links = links_of(schema, place);
+        links.extend(copies.table_copy(place).map(|own| Reference {
+            columns: vec![0],
+            parent: Rc::clone(&schema.tables[own.source]),
+            parent_columns: vec![0],
+        }));
+        links
+    }));
+    let texts = || Vec::from_iter(source.requests.iter().map(|(_, texts)| texts.join(" "))).join(" ");
+    let is_choosy = source.detail == Detail::Most
+        && schema.views.is_empty()
+        && copies.columns.is_empty()
+        && copies.tables.iter().all(|own| schema.tables[own.holder].is_index);
+    let needed = is_choosy.then(|| needed_by(&texts(), schema, &parents));
     let is_needed = |table: &Table| {
         needed.as_ref().is_none_or(|needed| needed.contains(&table.id))
             || filled.iter().any(|id| schema.references_to(table.id).any(|(child, _)| child.id == *id))
     };
-    let sizes =
-        Vec::from_iter(schema.tables.iter().map(|table| if is_needed(table) { declared(table) } else { 0 }));
+    let original = |place: usize| {
+        copies
+            .table_copy(place)
+            .filter(|_| !schema.tables[place].is_index && !filled.contains(&schema.tables[place].id))
+    };
+    let size = |place: usize| {
+        if is_needed(&schema.tables[place]) {
+            declared(&schema.tables[original(place).map_or(place, |own| own.source)])
+        } else {
+            0
+        }
+    };
+    let (sizes, originals): (Vec<u64>, Vec<_>) =
+        (0..schema.tables.len()).map(|place| (size(place), original(place))).unzip();
     let fits = |divisor: &u64| {
         sizes.iter().all(|rows| rows / divisor <= ROWS_MAX)
             && sizes.iter().map(|rows| rows / divisor).sum::<u64>() <= ALL_ROWS_MAX
     };
-    let is_full = only_for.is_some() && fits(&10);
-    let divisor = (0..16)
-        .flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)))
-        .find(|divisor| is_full || fits(divisor))
-        .unwrap_or(u64::MAX);
-    let floor = (ALL_ROWS_MAX / 2 / sizes.len().max(1) as u64).clamp(10, 1_000);
-    let (mut domains, mut summaries, mut inserted) = (Domains::default(), BTreeMap::new(), Vec::new());
+    let is_full = source.detail == Detail::Most && fits(&10);
+    let mut divisors = (0..16).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
+    let (divisor, floor) = match source.detail {
+        Detail::Least => (u64::MAX, LEAST_ROWS),
+        _ => (
+            divisors.find(|own| is_full || fits(own)).unwrap_or(u64::MAX),
+            (ALL_ROWS_MAX / 2 / sizes.len().max(1) as u64).clamp(10, 1_000),
+        ),
+    };
+    let (mut domains, mut declared_rows, mut inserted) =
+        (Domains::default(), vec![0; sizes.len()], Vec::new());
     let session = Session { now_us: START_US, ..Session::default() };
-    for place in parents_first(&schema, &|table| references(table, &schema, hints_of(table), dialect)) {
-        let table = Rc::clone(&schema.tables[place]);
-        if table.is_index {
-            continue;
+    for place in parents_first(schema, &parents)
+        .into_iter()
+        .filter(|place| !schema.tables[*place].is_index)
+        .collect::<Vec<_>>()
+    {
+        let (table, store) = (Rc::clone(&schema.tables[place]), stores[place]);
+        let (own, links, given) =
+            (hints_of(&table), links_of(schema, place), rows_in(&script.store, table.id));
+        let (line, part) = (own.line, store.source.part);
+        let located = move |error| SourceError { place: Place::Tables(part), ..at_line(line, error) };
+        let size = Size {
+            rows: sizes[place],
+            divisor,
+            floor,
+            values_max: if is_full { 10 * ROWS_MAX } else { ROWS_MAX },
+        };
+        domains.add(&table, &links, own, size, store.dialect);
+        let copied = Vec::from_iter(copies.columns.iter().filter(|copy| copy.holder == place).copied());
+        let shared = originals[place]
+            .iter()
+            .flat_map(|copy| copy.columns.iter().map(|(own, original)| (*own, copy.source, *original)));
+        for (column, source, original) in
+            shared.chain(copied.iter().map(|copy| (copy.column, copy.source, copy.original)))
+        {
+            domains.share((&table, column), (schema.tables[source].id, original));
         }
-        let (own, size) = (
-            hints_of(&table),
-            Size {
-                rows: sizes[place],
-                divisor,
-                floor,
-                values_max: if is_full { 10 * ROWS_MAX } else { ROWS_MAX },
-            },
-        );
-        let links = references(&table, &schema, own, dialect);
-        domains.add(&table, &links, own, size, dialect);
-        let given = rows_in(&script.store, table.id);
+        if store.source.store == StoreKind::RangeShards {
+            place_by_ranges(place, schema, &domains, &given, &mut script.store);
+        }
+        let table = Rc::clone(&schema.tables[place]);
         let is_empty = |link: &&Reference| {
             link.parent.id != table.id && domains.rows.get(&link.parent.id).is_none_or(|rows| rows.is_empty())
         };
         let absent = Vec::from_iter(links.iter().filter(is_empty).flat_map(|link| link.columns.clone()));
-        let mut executor = Executor::new(dialect, Rc::default(), &session, Backend::Nothing);
+        let mut executor = Executor::new(store.dialect, Rc::default(), &session, Backend::Nothing);
+        let original =
+            originals[place].map(|copy| (copy, Rc::clone(&domains.rows[&schema.tables[copy.source].id])));
+        let count = original.as_ref().map_or_else(|| size.scaled(size.rows), |(_, rows)| rows.len() as u64);
+        let before = script.store.clone();
         let generator = Generator {
             table: &table,
             domains: &domains.of_tables[&table.id],
-            count: size.scaled(size.rows),
+            count,
             absent,
+            original,
+            copied,
+            sources: (schema, &before),
         };
-        let made = generator
-            .add_to(&mut script.store, &given, &mut executor)
-            .map_err(|error| at_line(own.line, error))?;
-        if made < generator.count {
+        let made = generator.add_to(&mut script.store, &given, &mut executor).map_err(located)?;
+        if made < count && originals[place].is_none() && source.detail != Detail::Least {
+            script.part = part;
             script.skip(
-                own.line,
+                line,
                 &format!(
                     "{} generated rows of {}, which its constraints do not allow",
-                    generator.count - made,
+                    count - made,
                     table.name
                 ),
             );
         }
-        let factor = if generator.count == 0 { 1.0 } else { size.rows as f64 / generator.count as f64 };
-        let rows = rows_in(&script.store, table.id);
-        let declared_rows = (made as f64 * factor).round() as u64 + given.len() as u64;
-        let is_skewed = |column: &usize| domains.of(table.id, *column).is_some_and(|(own, _)| own.is_skewed);
-        let skewed_key =
-            table.shard_key().into_iter().find(is_skewed).map(|own| table.columns[own].name.clone());
-        let names = |columns: Vec<usize>| {
-            columns.into_iter().map(|column| table.columns[column].name.clone()).collect()
-        };
-        summaries.insert(
-            place,
-            TableSummary {
-                name: table.name.clone(),
-                rows: declared_rows,
-                simulated_rows: rows.len() as u64,
-                bytes: declared_rows as f64 * f64::from(bytes_per_row(&table)),
-                skewed_key,
-                primary_key: if table.has_hidden_key() { Vec::new() } else { names(table.primary_key()) },
-                shard_key: names(table.shard_key()),
-            },
-        );
+        let declared = originals[place].map_or(size.rows, |copy| declared_rows[copy.source]);
+        let (factor, rows) =
+            (if count == 0 { 1.0 } else { declared as f64 / count as f64 }, rows_in(&script.store, table.id));
+        declared_rows[place] = given.len() as u64
+            + if source.detail == Detail::Least { declared } else { (made as f64 * factor).round() as u64 };
         if factor > 1.0 {
             let of_column = |column| {
                 domains
@@ -139,44 +185,60 @@ pub(super) fn complete(
             let values = (0..table.columns.len()).map(of_column).collect();
             Rc::make_mut(&mut schema.tables[place]).scale = Some(Rc::new(Scale { rows: factor, values }));
         }
-        add_entries(place, &mut schema, &rows, &mut script.store);
-        pass_ids(&table, &schema, &rows, made > 0, &mut script.store);
+        add_entries(place, schema, &rows, &mut script.store);
+        pass_ids(&table, schema, &rows, made > 0, &mut script.store);
         domains.rows.insert(table.id, rows);
-        inserted.push((own.line, table, given));
+        inserted.push((located, store.dialect, table, given));
     }
-    let schema = Rc::new(schema);
-    script.store.apply(&Change {
-        key: Key::schema(),
-        content: Some(Content::Schema(Rc::clone(&schema) as _)),
-        point: None,
-    });
-    let mut storage = Exclusive::new(&mut script.store, 0..=u32::MAX);
-    for (line, table, row) in
-        inserted.iter().flat_map(|(line, table, rows)| rows.iter().map(move |row| (line, table, row)))
-    {
-        let mut executor =
-            Executor::new(dialect, Rc::clone(&schema), &session, Backend::Storage(&mut storage));
-        executor.check_parents(table, None, row).map_err(|error| at_line(*line, error))?;
+    let (whole, mut storage) = (Rc::new(schema.clone()), Exclusive::new(&mut script.store, 0..=u32::MAX));
+    for (located, dialect, table, rows) in inserted {
+        for row in rows.iter() {
+            let mut executor =
+                Executor::new(dialect, Rc::clone(&whole), &session, Backend::Storage(&mut storage));
+            executor.check_parents(&table, None, row).map_err(located)?;
+        }
     }
-    Ok(Tables {
-        dialect,
-        scale: if schema.tables.iter().any(|table| table.scale.is_some()) { divisor } else { 1 },
-        schema,
-        store: script.store,
+    Ok(Generated {
         domains,
-        summaries: summaries.into_values().collect(),
-        skipped: script.skipped,
-        shards: Default::default(),
-        observed: Default::default(),
+        rows: declared_rows,
+        scale: if schema.tables.iter().any(|table| table.scale.is_some()) { divisor } else { 1 },
     })
 }
 
+/// Makes the values of their shard keys place a table's rows and the entries of its global indexes.
+fn place_by_ranges(place: usize, schema: &mut Schema, domains: &Domains, given: &[Row], store: &mut Store) {
+    let table = Rc::clone(&schema.tables[place]);
+    let entries = table.global_indexes().filter_map(|(index, id)| Some((id, index.parts[0].column()?)));
+    for (id, column) in table.shard_key().first().map(|column| (table.id, *column)).into_iter().chain(entries)
+    {
+        let drawn = domains
+            .of(table.id, column)
+            .into_iter()
+            .flat_map(|(domain, place)| domain.tuples.iter().map(move |tuple| &tuple[place]));
+        let values = given.iter().map(|row| &row[column]).chain(drawn.filter(|_| given.is_empty()));
+        let ranges = Ranges::new(values, table.columns[column].ty.collation());
+        // Shards can join tables only if those share their ranges.
+        let ranges = schema
+            .tables
+            .iter()
+            .filter_map(|own| own.ranges.clone())
+            .find(|own| **own == ranges)
+            .unwrap_or_else(|| Rc::new(ranges));
+        for own in schema.tables.iter_mut().filter(|own| own.id == id) {
+            Rc::make_mut(own).ranges = Some(Rc::clone(&ranges));
+            let before = store.clone();
+            for (key, stored) in own.indexes.iter().flat_map(|index| before.entries_of(index.id)) {
+                store.apply(&Change {
+                    point: before.row(key).and_then(|row| own.point_of(row)),
+                    ..Change::write(key, stored)
+                });
+            }
+        }
+    }
+}
+
 /// Returns the tables that a text names, those whose rows its deletes would look at, and all that they refer to.
-fn needed_by(
-    text: &str,
-    schema: &Schema,
-    references: &dyn Fn(&Table) -> Vec<Reference>,
-) -> BTreeSet<IndexId> {
+fn needed_by(text: &str, schema: &Schema, parents: &[Vec<Reference>]) -> BTreeSet<IndexId> {
     let text = text.to_lowercase();
     let is_named = |name: &str| text.contains(&name.to_lowercase());
     let named = schema.tables.iter().filter(|table| {
@@ -186,7 +248,8 @@ fn needed_by(
         (BTreeSet::new(), Vec::from_iter(named.map(|table| (Rc::clone(table), is_named("delete")))));
     while let Some((table, with_children)) = open.pop() {
         if needed.insert((table.id, with_children)) {
-            open.extend(references(&table).into_iter().map(|link| (link.parent, false)));
+            let own = schema.tables.iter().zip(parents).filter(|(own, _)| own.id == table.id);
+            open.extend(own.flat_map(|(_, links)| links).map(|link| (Rc::clone(&link.parent), false)));
             open.extend(
                 schema
                     .references_to(table.id)
@@ -216,28 +279,8 @@ fn add_entries(place: usize, schema: &mut Schema, rows: &[Row], store: &mut Stor
     }
 }
 
-/// Returns the space that a row and its index entries take. A text is taken to fill half of its declared length.
-fn bytes_per_row(table: &Table) -> u32 {
-    let of_column = |column: usize| match &table.columns[column].ty {
-        Type::Text { length: Some(length), .. } => length.div_ceil(2).min(10_000),
-        Type::Text { .. } | Type::Json { .. } | Type::Bytes | Type::Array(_) => 100,
-        Type::Uuid => 16,
-        Type::Bool | Type::Enum(_) => 1,
-        Type::Int { bits: ..=32, .. } | Type::Real => 4,
-        _ => 8,
-    };
-    let of_entry = |columns: BTreeSet<usize>| HEADER_BYTES + columns.into_iter().map(of_column).sum::<u32>();
-    let entries = table.indexes[1..].iter().map(|index| {
-        of_entry(
-            index.parts.iter().flat_map(|part| columns_in(&part.value)).chain(table.primary_key()).collect(),
-        )
-    });
-    of_entry((0..table.columns.len()).collect()) + entries.sum::<u32>()
-}
-
 /// Returns the places of the tables, each after those that it refers to, unless they refer to each other.
-fn parents_first(schema: &Schema, references: &dyn Fn(&Table) -> Vec<Reference>) -> Vec<usize> {
-    let parents = Vec::from_iter(schema.tables.iter().map(|table| references(table)));
+fn parents_first(schema: &Schema, parents: &[Vec<Reference>]) -> Vec<usize> {
     let (mut order, mut left) = (Vec::new(), Vec::from_iter(0..schema.tables.len()));
     let mut done = BTreeSet::new();
     while !left.is_empty() {
@@ -289,6 +332,11 @@ struct Generator<'g> {
     count: u64,
     /// The columns that refer to a table without rows, and so are `NULL`.
     absent: Vec<usize>,
+    /// The rows that it copies, if it is a copy of a table.
+    original: Option<(&'g TableCopy, Rc<[Row]>)>,
+    copied: Vec<ColumnCopy>,
+    /// The tables that its columns copy.
+    sources: (&'g Schema, &'g Store),
 }
 
 impl Generator<'_> {
@@ -351,6 +399,20 @@ impl Generator<'_> {
         row
     }
 
+    /// Replaces the values that a row copies. Returns `None` if its original has no copy.
+    fn with_copies(&self, number: u64, mut row: Vec<Value>) -> Option<Vec<Value>> {
+        if let Some((copy, rows)) = &self.original {
+            let own = copy.of(self.table, &rows[number as usize])?;
+            copy.columns.iter().for_each(|(column, _)| row[*column] = own[*column].clone());
+        }
+        for ColumnCopy { column, by, source, original, .. } in &self.copied {
+            let source = &self.sources.0.tables[*source];
+            let found = self.sources.1.row(&source.key_of(&source.keyed([&row[*by]].into_iter())));
+            row[*column] = found.map_or(Value::Null, |found| self.table.typed(*column, &found[*original]));
+        }
+        Some(row)
+    }
+
     /// Adds the rows to a store that has `given` ones, and returns how many of them the constraints have allowed.
     fn add_to(&self, store: &mut Store, given: &[Row], executor: &mut Executor) -> Result<u64> {
         let table = self.table;
@@ -379,7 +441,7 @@ impl Generator<'_> {
                         self.domains[place].columns.iter().filter(|own| !table.columns[**own].is_required);
                     optional.for_each(|column| row[*column] = Value::Null);
                 }
-                let row = executor.with_computed(table, row).ok()?;
+                let row = executor.with_computed(table, self.with_copies(number, row)?).ok()?;
                 executor.check_row(table, &row).ok().map(|()| row)
             };
             let Some(row) = (0..if checked.is_empty() { 1 } else { TRIES_MAX }).find_map(attempt) else {

@@ -1,104 +1,129 @@
-//! A scenario's database: its tables with their first rows, and the statements of its requests.
+//! A design's database: the tables of its SQL databases and rings with their first rows, and its requests.
 //!
 //! ```text
-//! tables ─script─► schema, inserted rows, sizes ─generate─► initial store
-//! requests ─requests─► steps ─arguments─► how each parameter is drawn
+//! texts ─script, ring─► schema, inserted rows, sizes ─copies, generate─► tables
+//! requests ─requests─► steps of templates ─arguments─► how each parameter is drawn
 //! ```
 //!
 //! All nodes of all runs share the initial rows, and each keeps only what was written to it.
 
 mod arguments;
+mod copies;
 mod domains;
 mod explain;
 mod generate;
+mod local;
+mod made_keys;
+mod outline;
+mod race;
 mod requests;
+mod ring;
 mod rules;
 mod samples;
 mod script;
 mod sizes;
+mod tables;
+mod template;
 mod trial;
+mod upkeep;
+
+pub use generate::DEFAULT_ROWS;
+pub use sizes::read_size;
 
 use crate::Dialect;
-use crate::error::Error;
-use crate::schema::Schema;
-use domains::Domains;
-use faultline_rows::answer::SqlError;
-use faultline_rows::database::{
-    Database, Rule, Skipped, Source, SourceError, TableSummary, Trial, UncheckedKey,
-};
-use faultline_rows::key::Key;
-use faultline_rows::request::{Invocation, Step};
-use faultline_rows::splitter::Syntax;
+use crate::error::{Code, Error};
+use faultline_cells::fragment::{Fragment, TableId};
+use faultline_cells::row::ColumnId;
+use faultline_rows::answer::{Changed, SqlError};
+use faultline_rows::key::{IndexId, Key};
 use faultline_rows::store::Store;
 use faultline_rows::value::{Row, Value};
+use faultline_tables::database::{
+    Copier, Database, Detail, ErrorKind, Place, Rule, Skipped, Source, SourceError, UncheckedKey, Written,
+};
+use faultline_tables::outline::Outline;
+use faultline_tables::request::{Bound, Invocation, Step};
+use faultline_tables::schema::Schema;
+use faultline_tables::trial::{Races, Rival, Trial};
 use requests::Request;
-use std::cell::{OnceCell, RefCell};
-use std::collections::BTreeMap;
+use std::cell::RefCell;
 use std::fmt;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
+use tables::Tables;
+use template::{Body, Shared};
+use upkeep::Upkeep;
 
-/// The number of texts whose tables a thread keeps, so that the runs of a search need not make them again.
-const CACHED_MAX: usize = 6;
+/// The number of designs whose tables a thread keeps, so that the runs of a search need not make them again.
+const CACHED_MAX: usize = 8;
 
 thread_local! {
     static CACHE: RefCell<Vec<(Source, Rc<Tables>)>> = const { RefCell::new(Vec::new()) };
 }
 
-/// A schema with its initial rows.
-struct Tables {
-    dialect: Dialect,
-    schema: Rc<Schema>,
-    store: Store,
-    domains: Domains,
-    summaries: Vec<TableSummary>,
-    scale: u64,
-    skipped: Vec<Skipped>,
-    /// The part of `store` that each range of keyspace IDs has.
-    shards: RefCell<BTreeMap<(u32, u32), Store>>,
-    /// The rows as rules see them.
-    observed: OnceCell<Store>,
-}
-
 struct Dataset {
     source: Source,
-    tables: Rc<Tables>,
+    shared: Shared,
     requests: Vec<Option<Request>>,
+    upkeep: Rc<Upkeep>,
 }
 
-/// Makes a database. The same source always gives the same rows.
-pub fn open(source: &Source) -> Result<Rc<dyn Database>, SourceError> {
-    let dialect = if source.syntax == Syntax::MySql { Dialect::MySql } else { Dialect::PostgreSql };
+fn tables_of(source: &Source) -> Result<Rc<Tables>, SourceError> {
     let key = Source {
-        requests: if source.is_detailed { source.requests.clone() } else { Vec::new() },
+        requests: if source.detail == Detail::Most { source.requests.clone() } else { Vec::new() },
         ..source.clone()
     };
-    let only_for = source
-        .is_detailed
-        .then(|| Vec::from_iter(source.requests.iter().map(|(_, texts)| texts.join(" "))).join(" "));
-    let is_same = |(own, _): &&(Source, Rc<Tables>)| *own == key;
-    let tables = match CACHE.with_borrow(|cache| cache.iter().find(is_same).map(|(_, own)| Rc::clone(own))) {
-        Some(tables) => tables,
-        None => {
-            let tables =
-                Rc::new(generate::complete(script::run(&source.tables, dialect)?, only_for.as_deref())?);
-            CACHE.with_borrow_mut(|cache| {
-                cache.insert(0, (key, Rc::clone(&tables)));
-                cache.truncate(CACHED_MAX);
-            });
-            tables
-        }
-    };
-    let request = |(place, (_, texts)): (usize, &(String, Vec<String>))| {
-        (!texts.is_empty()).then(|| Request::prepare(&tables, place, texts)).transpose()
-    };
-    let requests = source.requests.iter().enumerate().map(request).collect::<Result<_, _>>()?;
-    Ok(Rc::new(Dataset { source: source.clone(), tables, requests }))
+    let known = CACHE.with_borrow_mut(|cache| {
+        cache.iter().position(|(own, _)| *own == key).map(|place| cache.remove(place).1)
+    });
+    let tables = known.map_or_else(|| Tables::of(source).map(Rc::new), Ok)?;
+    CACHE.with_borrow_mut(|cache| {
+        cache.insert(0, (key, Rc::clone(&tables)));
+        cache.truncate(CACHED_MAX);
+    });
+    Ok(tables)
 }
 
-/// Returns an error in the tables' text.
+/// Makes a database, which needs a store. The same source always gives the same rows.
+pub fn open(source: &Source) -> Result<Rc<dyn Database>, SourceError> {
+    let shared = Shared { tables: tables_of(source)?, followed: Rc::default() };
+    let request = |(place, (name, texts)): (usize, &(String, Vec<String>))| {
+        (!texts.is_empty()).then(|| Request::prepare(&shared, place, texts, !name.is_empty())).transpose()
+    };
+    let requests: Vec<Option<Request>> =
+        source.requests.iter().enumerate().map(request).collect::<Result<_, _>>()?;
+    let (tables, templates) = (&shared.tables, || requests.iter().flatten().flat_map(Request::templates));
+    let is_written = |table: usize| {
+        templates().flat_map(|own| &own.outlines).any(|own| own.is_write() && own.tables[0] == table)
+    };
+    let upkeep = Upkeep::new(&shared, &is_written).map_err(|(holder, error)| {
+        let (holder, error) = (&tables.outline.tables[holder], at_line(1, error));
+        SourceError {
+            place: Place::Tables(holder.part),
+            message: format!("the copies in {} cannot be written: {}", holder.name, error.message),
+            ..error
+        }
+    })?;
+    let followed = tables.stores.iter().filter_map(|store| {
+        let all = templates().chain(upkeep.templates().map(|own| &**own));
+        let own = all.filter_map(|own| if let Body::Cql(own) = &own.body { Some(own) } else { None });
+        Some((store.source.part, Rc::new(store.ring.as_ref()?.tables.followed(own, store.source.purges))))
+    });
+    shared.followed.get_or_init(|| followed.collect());
+    Ok(Rc::new(Dataset { source: source.clone(), shared, requests, upkeep: Rc::new(upkeep) }))
+}
+
+/// Returns an error in a text. Whoever knows the text replaces its place.
+fn in_tables(line: usize, message: String) -> SourceError {
+    SourceError { place: Place::Tables(0), line, message, kind: ErrorKind::Invalid }
+}
+
 fn at_line(line: usize, error: Error) -> SourceError {
-    SourceError { place: None, line, message: error.in_dialect(Dialect::MySql).message }
+    in_tables(line, error.in_dialect(Dialect::MySql).message)
+}
+
+fn of_ring(error: SqlError) -> Error {
+    Code::SYNTAX.error(error.message)
 }
 
 fn mix(value: u64) -> u64 {
@@ -115,7 +140,7 @@ impl Dialect {
 
 impl fmt::Debug for Dataset {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        write!(out, "a database of {} tables", self.tables.summaries.len())
+        write!(out, "a database of {} tables", self.schema().tables.len())
     }
 }
 
@@ -124,12 +149,28 @@ impl Database for Dataset {
         &self.source
     }
 
-    fn initial(&self, range: RangeInclusive<u32>) -> Store {
-        let mut shards = self.tables.shards.borrow_mut();
-        shards
-            .entry((*range.start(), *range.end()))
-            .or_insert_with(|| self.tables.store.within(&range))
-            .clone()
+    fn schema(&self) -> &Schema {
+        &self.shared.tables.outline
+    }
+
+    fn table_of(&self, id: IndexId) -> Option<usize> {
+        self.shared.tables.place_of(id)
+    }
+
+    fn initial(&self, part: usize, range: RangeInclusive<u32>) -> Option<Store> {
+        let tables = &self.shared.tables;
+        Some(tables.initial(tables.store_at(part).filter(|own| own.ring.is_none())?, &range))
+    }
+
+    fn initial_cells(&self, part: usize) -> Option<Rc<[Rc<Fragment>]>> {
+        self.shared.tables.cells(self.shared.tables.store_at(part)?)
+    }
+
+    fn followed(&self, table: TableId) -> &[ColumnId] {
+        let mut rings = self.shared.followed.get().into_iter().flat_map(|all| all.values());
+        rings
+            .find_map(|own| Some(own.columns(table)).filter(|columns| !columns.is_empty()))
+            .unwrap_or_default()
     }
 
     fn steps(&self, request: usize) -> Option<&[Step]> {
@@ -142,22 +183,83 @@ impl Database for Dataset {
         Some(Invocation { steps: Rc::clone(steps), arguments, seed })
     }
 
+    fn upkeep(&self, changes: &[Changed], by: Copier) -> Vec<Bound> {
+        self.upkeep.after(changes, by)
+    }
+
+    fn cache_keys(&self, change: &Changed) -> Vec<(usize, Key)> {
+        let tables = &self.shared.tables;
+        let Some(place) =
+            tables.place_of(change.table).filter(|own| tables.kind(*own).is_some_and(|kind| kind.is_cached))
+        else {
+            return Vec::new();
+        };
+        let mut keys = Vec::from_iter(
+            change
+                .old
+                .iter()
+                .chain(&change.new)
+                .map(|row| (place, tables.schema.tables[place].key_of(row).mark(None))),
+        );
+        keys.dedup();
+        keys
+    }
+
+    fn source_key(&self, table: IndexId, row: &Row) -> Option<Key> {
+        let tables = &self.shared.tables;
+        Some(
+            tables.schema.tables[tables.place_of(table).filter(|own| tables.copies.is_source(*own))?]
+                .key_of(row),
+        )
+    }
+
+    fn lags(&self, table: IndexId, row: &Row, written: &mut dyn FnMut(&Key) -> Option<Option<Row>>) -> bool {
+        self.table_of(table).is_some_and(|table| rules::lags(&self.shared.tables, table, row, written))
+    }
+
+    fn written_cells(&self, part: usize, ranges: &[Rc<Fragment>], now_us: i64) -> Vec<Written> {
+        let tables = &self.shared.tables;
+        tables
+            .store_at(part)
+            .map(|store| rules::written_cells(tables, store, ranges, now_us))
+            .unwrap_or_default()
+    }
+
+    fn outline(&self, text: &str) -> Option<(Outline, Vec<String>)> {
+        requests::outline_of(&self.shared, text)
+    }
+
     fn plan(&self, request: usize) -> Result<Trial, SqlError> {
         explain::plan(self, request)
     }
 
-    fn trial(&self, request: usize, shards: &[RangeInclusive<u32>]) -> Result<Trial, SqlError> {
-        trial::run(self, request, shards)
+    fn trial(&self, request: usize) -> Result<Trial, SqlError> {
+        trial::run(self, request)
+    }
+
+    fn race(&self, request: usize, rival: &Rival) -> Races {
+        race::run(self, request, rival)
     }
 
     fn rule(&self, query: &str) -> Result<Rc<dyn Rule>, SqlError> {
-        rules::compile(&self.tables, query).map_err(|error| error.in_dialect(self.tables.dialect))
+        rules::compile(&self.shared.tables, query)
+            .map_err(|error| error.in_dialect(self.shared.tables.dialect))
     }
 
     fn row_name(&self, mark: &Key, row: Option<&Row>) -> String {
-        let key = mark.marked().0;
-        let Some(table) = self.tables.schema.table_by_id(key.index()) else { return String::new() };
-        match row.or_else(|| self.tables.store.row(&key)).filter(|_| !table.has_hidden_key()) {
+        let (key, tables) = (mark.marked().0, &self.shared.tables);
+        let Some(place) = tables.place_of(key.index()) else { return String::new() };
+        let table = &tables.schema.tables[place];
+        if let Some((ring, place)) = tables
+            .store_of(place)
+            .ring
+            .as_ref()
+            .filter(|_| table.id != key.index())
+            .zip(faultline_cells::marks::place(&key))
+        {
+            return crate::error::shortened(ring.tables.row_name(&place));
+        }
+        match row.or_else(|| tables.store.row(&key)).filter(|_| !table.has_hidden_key()) {
             Some(row) => {
                 let values =
                     Vec::from_iter(table.primary_key().into_iter().map(|own| Value::to_string(&row[own])));
@@ -167,23 +269,19 @@ impl Database for Dataset {
         }
     }
 
-    fn tables(&self) -> &[TableSummary] {
-        &self.tables.summaries
-    }
-
     fn scale(&self) -> u64 {
-        self.tables.scale
+        self.shared.tables.scale
     }
 
     fn skipped(&self) -> &[Skipped] {
-        &self.tables.skipped
+        &self.shared.tables.skipped
     }
 
-    fn index_rule(&self) -> Option<String> {
-        rules::index_rule(&self.tables)
+    fn copy_rule(&self) -> Option<String> {
+        rules::copy_rule(&self.shared.tables)
     }
 
     fn unchecked_keys(&self) -> Vec<UncheckedKey> {
-        rules::unchecked_keys(&self.tables)
+        rules::unchecked_keys(&self.shared.tables)
     }
 }

@@ -4,158 +4,283 @@
 //! returns a column of that name, it is that column's value in the first row.
 
 use super::arguments::{Draw, Uses};
-use super::{Tables, at_line};
-use crate::Dialect;
+use super::made_keys::with_keys;
+use super::tables::StoreTables;
+use super::template::{Body, Pieces, Shared, Template};
+use super::{at_line, in_tables, of_ring};
 use crate::bind::{Bound, Main};
 use crate::error::{Result, fail, refuse, shortened};
-use crate::expr::Expr;
-use crate::parse::{Parsed, is_word, parse_tokens, tokenize};
-use crate::program::Statement;
+use crate::parse::{is_word, parse_tokens, tokenize};
 use crate::types::Type;
-use faultline_rows::database::SourceError;
-use faultline_rows::program::Program;
-use faultline_rows::request::{Prepared, Step};
 use faultline_rows::value::{Row, Value};
+use faultline_tables::database::{ErrorKind, Place, SourceError};
+use faultline_tables::outline::Outline;
+use faultline_tables::request::{Prepared, Step};
 use sqlparser::ast;
 use sqlparser::keywords::Keyword;
 use sqlparser::tokenizer::{Token, TokenWithSpan};
 use std::rc::Rc;
 
 const STEPS_MAX: usize = 48;
-/// The value of a parameter after `LIMIT` or `OFFSET`.
+/// The value of a parameter after `LIMIT` or `OFFSET`, and that of one after `TTL`.
 const PAGE_ROWS: u32 = 20;
+const TTL_S: u32 = 86_400;
 const PARAMETERS_MAX: usize = 1_000;
-
-/// The text before each parameter of a statement, and that after the last.
-type Pieces = Vec<(String, Option<usize>)>;
 
 pub struct Request {
     pub steps: Rc<[Step]>,
-    /// The statement of each step that runs one.
-    pub statements: Vec<Rc<Template>>,
     pub draws: Vec<Draw>,
+    /// The column to which each parameter is written, unless a condition decides its value.
+    pub written: Vec<Option<String>>,
 }
 
-#[derive(Debug)]
-pub struct Template {
-    dialect: Dialect,
-    parsed: Rc<Parsed>,
+/// A statement whose parameters have no types yet.
+struct Run<'t> {
+    store: &'t StoreTables,
+    body: Body,
     pieces: Pieces,
-    /// The type of each parameter of the request.
-    types: Rc<[Type]>,
+    outlines: Vec<Outline>,
+    columns: Vec<(String, Type)>,
+    keeps: Vec<(usize, usize)>,
+    /// The columns of the primary key that its text leaves out.
+    made_keys: Vec<usize>,
 }
 
-impl Template {
-    pub fn statement(&self, arguments: &[Value]) -> Statement {
-        let typed = |(value, ty): (&Value, &Type)| {
-            if value.is_null() { Expr::null() } else { Expr::constant(value.clone(), ty.clone()) }
-        };
-        let arguments = arguments.iter().zip(self.types.iter()).map(typed).collect();
-        Statement::prepared(Rc::clone(&self.parsed), arguments, self.dialect)
-    }
-}
-
-impl Prepared for Template {
-    fn needs_primary(&self) -> bool {
-        self.statement(&[]).needs_primary()
-    }
-
-    fn program(&self, arguments: Row) -> Rc<dyn Program> {
-        Rc::new(self.statement(&arguments))
-    }
-
-    fn text(&self, arguments: &[Value]) -> String {
-        let literal = |value: &Value| match value {
-            Value::Null => "NULL".to_string(),
-            Value::Bool(truth) => truth.to_string(),
-            _ if value.as_double().is_some() => value.to_string(),
-            _ => format!("'{}'", value.to_string().replace('\'', "''")),
-        };
-        let piece = |(text, parameter): &(String, Option<usize>)| {
-            text.clone() + &parameter.and_then(|own| arguments.get(own)).map(literal).unwrap_or_default()
-        };
-        self.pieces.iter().map(piece).collect()
-    }
-
-    fn bytes(&self) -> u32 {
-        self.pieces.iter().map(|(text, _)| text.len() as u32 + 8).sum()
-    }
-}
-
-/// A step whose parameters have no types yet.
-enum Draft {
-    Run {
-        parsed: Rc<Parsed>,
-        pieces: Pieces,
-        columns: Vec<(String, Type)>,
-        keeps: Vec<(usize, usize)>,
-        origin: (usize, usize),
-    },
+enum Draft<'t> {
+    Run(Run<'t>),
     Other(Step),
 }
 
 struct Preparer<'t> {
-    tables: &'t Tables,
-    drafts: Vec<Draft>,
+    shared: &'t Shared,
+    drafts: Vec<Draft<'t>>,
     /// The name of each parameter. It is empty for a `?`, and for a `$1` whose statement is over.
     names: Vec<String>,
     uses: Uses<'t>,
     is_in_transaction: bool,
+    makes_keys: bool,
+}
+
+/// Writes the parts of a statement about one table, whose parameters stand for some of its columns.
+pub(super) struct Writer<'w> {
+    table: &'w crate::schema::Table,
+    store: &'w StoreTables,
+    parameters: &'w [usize],
+}
+
+impl Writer<'_> {
+    pub fn table(&self) -> String {
+        self.store.dialect.quoted(&self.table.name)
+    }
+
+    pub fn list(&self, columns: &[usize]) -> String {
+        Vec::from_iter(columns.iter().map(|own| self.store.dialect.quoted(&self.table.columns[*own].name)))
+            .join(", ")
+    }
+
+    pub fn parameters(&self) -> String {
+        Vec::from_iter((0..self.parameters.len()).map(|place| format!(":p{place}"))).join(", ")
+    }
+
+    /// Writes `column = parameter` for some columns.
+    pub fn equal(&self, columns: &[usize], separator: &str) -> String {
+        let place = |column: usize| self.parameters.iter().position(|own| *own == column).unwrap_or(0);
+        Vec::from_iter(columns.iter().map(|own| format!("{} = :p{}", self.list(&[*own]), place(*own))))
+            .join(separator)
+    }
+}
+
+/// Prepares a statement that Faultline writes itself.
+pub(super) fn prepare_one(
+    shared: &Shared,
+    table: usize,
+    parameters: &[usize],
+    write: impl FnOnce(&Writer) -> String,
+) -> Result<Rc<Template>> {
+    let (store, table) = (shared.tables.store_of(table), &shared.tables.schema.tables[table]);
+    let mut own = Preparer::new(shared);
+    own.names = (0..parameters.len()).map(|place| format!("p{place}")).collect();
+    let tokens = tokenize(&write(&Writer { table, store, parameters }), store.dialect)?;
+    let types = parameters.iter().map(|column| table.columns[*column].ty.unlimited(store.dialect)).collect();
+    let template = Template::new(shared, store, own.parsed(&tokens, store)?, types)?;
+    let sample = parameters.iter().map(|_| Value::Int(1)).collect();
+    check_on_ring(store, &[&template], &sample)
+        .map_err(|error| of_ring(faultline_cells::statement::refusal(error.message)))?;
+    Ok(Rc::new(template))
+}
+
+/// Checks that a ring runs a statement, or several as a batch.
+fn check_on_ring(
+    store: &StoreTables,
+    templates: &[&Template],
+    sample: &Row,
+) -> std::result::Result<(), SourceError> {
+    let Some(ring) = store.ring.as_ref().filter(|_| !templates.is_empty()) else { return Ok(()) };
+    // Any value will do for what an earlier statement returns.
+    let sample =
+        sample.iter().map(|value| if value.is_null() { Value::Int(1) } else { value.clone() }).collect();
+    faultline_cql::Template::check(
+        templates.iter().filter_map(|own| own.for_ring(&sample)).collect(),
+        &ring.tables,
+    )
+    .map_err(|refusal| SourceError {
+        kind: if refusal.needs_filtering { ErrorKind::NeedsFiltering } else { ErrorKind::Refused },
+        ..in_tables(1, refusal.message)
+    })
+}
+
+/// Splits tokens into statements. A batch of CQL is one, although it has semicolons.
+fn statements(tokens: &[TokenWithSpan]) -> Vec<&[TokenWithSpan]> {
+    let (mut all, mut start, mut batches) = (Vec::new(), 0, 0);
+    for (place, token) in tokens.iter().enumerate() {
+        if place == start && matches!(token.token, Token::Whitespace(_) | Token::SemiColon) {
+            start += 1;
+        } else if token.token == Token::SemiColon && batches != 1 {
+            all.push(&tokens[start..place]);
+            (start, batches) = (place + 1, 0);
+        }
+        batches += usize::from(is_word(token, "BATCH") && is_word(&tokens[start.min(place)], "BEGIN"));
+    }
+    all.extend(tokens.get(start..).filter(|rest| !rest.is_empty()));
+    all
+}
+
+/// Returns the outline of a text's first statement, with the text of each parameter.
+pub(super) fn outline_of(shared: &Shared, text: &str) -> Option<(Outline, Vec<String>)> {
+    let (tokens, mut own) = (tokenize(text, shared.tables.dialect).ok()?, Preparer::new(shared));
+    let [only] = statements(&tokens)[..] else { return None };
+    own.add(only).ok()?;
+    let Draft::Run(mut run) = own.drafts.pop()? else { return None };
+    Some((
+        run.outlines.swap_remove(0),
+        own.names
+            .iter()
+            .map(|name| if name.is_empty() { "?".to_string() } else { format!(":{name}") })
+            .collect(),
+    ))
 }
 
 impl Request {
+    /// With `makes_keys`, an `INSERT` gets a value for each column of the primary key that it leaves out.
     pub(super) fn prepare(
-        tables: &Tables,
+        shared: &Shared,
         request: usize,
         texts: &[String],
+        makes_keys: bool,
     ) -> std::result::Result<Request, SourceError> {
-        let located = |(text, line): (usize, usize), error| SourceError {
-            place: Some((request, text)),
-            ..at_line(line, error)
+        let placed = |(text, line): (usize, usize), error| SourceError {
+            place: Place::Request(request, text),
+            line,
+            ..error
         };
-        let mut own = Preparer {
-            tables,
-            drafts: Vec::new(),
-            names: Vec::new(),
-            uses: Uses::new(tables),
-            is_in_transaction: false,
-        };
+        let located = |origin, error| placed(origin, at_line(1, error));
+        let (mut own, mut origins) = (Preparer { makes_keys, ..Preparer::new(shared) }, Vec::new());
         for (index, text) in texts.iter().enumerate() {
-            let tokens = tokenize(&text.replace("\r\n", "\n").replace('\r', "\n"), tables.dialect)
+            let tokens = tokenize(&text.replace("\r\n", "\n").replace('\r', "\n"), shared.tables.dialect)
                 .map_err(|error| located((index, 1), error))?;
-            for tokens in tokens.split(|own| own.token == Token::SemiColon) {
-                if let Some(first) = tokens.iter().position(|own| !matches!(own.token, Token::Whitespace(_)))
-                {
-                    let origin = (index, tokens[first].span.start.line as usize);
-                    own.add(&tokens[first..], origin).map_err(|error| located(origin, error))?;
-                }
+            for tokens in statements(&tokens) {
+                let origin = (index, tokens[0].span.start.line as usize);
+                origins.push(origin);
+                own.add(tokens).map_err(|error| {
+                    // A ring's grammar lacks much of SQL's.
+                    let error = located(origin, error);
+                    SourceError {
+                        kind: if error.message.contains("CQL has no") {
+                            ErrorKind::Refused
+                        } else {
+                            error.kind
+                        },
+                        ..error
+                    }
+                })?;
             }
         }
         own.check_end().map_err(|error| located((texts.len() - 1, 1), error))?;
         let (draws, types): (Vec<Draw>, Vec<Type>) = own.uses.draws(own.names.len()).into_iter().unzip();
-        let (types, mut statements, mut steps) = (Rc::<[Type]>::from(types), Vec::new(), Vec::new());
-        let sample = Vec::from_iter(draws.iter().map(|draw| draw.value(0, 0, true)));
-        for draft in own.drafts {
-            steps.push(match draft {
+        let written = (0..own.names.len()).map(|parameter| own.uses.written_column(parameter)).collect();
+        let (types, mut steps, mut begin) = (Rc::<[Type]>::from(types), Vec::new(), None);
+        let sample = Row::from_iter(draws.iter().map(|draw| draw.value(0, 0, true)));
+        for (draft, origin) in own.drafts.into_iter().zip(origins) {
+            let step = match draft {
                 Draft::Other(step) => step,
-                Draft::Run { parsed, pieces, keeps, origin, .. } => {
-                    let template = Rc::new(Template {
-                        dialect: tables.dialect,
-                        parsed,
-                        pieces,
-                        types: Rc::clone(&types),
-                    });
+                Draft::Run(Run { store, body, pieces, keeps, made_keys, .. }) => {
+                    let mut template = Template::new(shared, store, (body, pieces), Rc::clone(&types))
+                        .map_err(|error| located(origin, error))?;
                     template
                         .statement(&sample)
-                        .bound(&tables.schema)
+                        .map(|own| own.bound(&store.schema))
+                        .transpose()
                         .map_err(|error| located(origin, error))?;
-                    statements.push(Rc::clone(&template));
-                    Step::Run { statement: template, keeps }
+                    check_on_ring(store, &[&template], &sample).map_err(|error| placed(origin, error))?;
+                    template.outlines[0].written.retain(|(column, _)| !made_keys.contains(column));
+                    Step::Run { statement: Rc::new(template.with_lookup()), keeps }
                 }
-            });
+            };
+            match (&step, steps.last()) {
+                (Step::Begin(_), _) => begin = Some(steps.len()),
+                (Step::Commit, _) => close(shared, &mut steps[begin.take().unwrap_or(0)..], &sample)
+                    .map_err(|error| placed(origin, error))?,
+                (Step::Require { .. }, Some(Step::Run { statement, .. })) if statement.target().is_queued => {
+                    return Err(placed(
+                        origin,
+                        in_tables(
+                            1,
+                            "a queue or a log takes this write, so the request cannot know its result"
+                                .to_string(),
+                        ),
+                    ));
+                }
+                _ => {}
+            }
+            steps.push(step);
         }
-        Ok(Request { steps: steps.into(), statements, draws })
+        Ok(Request { steps: steps.into(), draws, written })
     }
+
+    pub(super) fn templates(&self) -> impl Iterator<Item = &Template> {
+        self.steps.iter().filter_map(Step::statement).map(Template::of)
+    }
+}
+
+/// Checks the steps of a transaction, from its `BEGIN` on. On a ring it becomes a logged batch.
+fn close(shared: &Shared, steps: &mut [Step], sample: &Row) -> std::result::Result<(), SourceError> {
+    let (tables, templates) =
+        (&shared.tables, Vec::from_iter(steps.iter().filter_map(Step::statement).map(Template::of)));
+    let Some(first) =
+        templates.iter().find(|own| own.target().needs_primary).or(templates.first()).map(|own| own.target())
+    else {
+        return Ok(());
+    };
+    let store = tables.store_at(first.part).expect("a statement has its store");
+    let is_outside = |own: &&Template| {
+        let (target, copies) = (own.target(), &tables.copies);
+        let related = copies
+            .tables
+            .iter()
+            .map(|own| (own.source, own.holder))
+            .chain(copies.columns.iter().map(|own| (own.source, own.holder)));
+        let mut related = related.filter(|(source, holder)| {
+            *source == target.table && !tables.is_by_workers(*source, *holder)
+                || *holder == target.table && store.ring.is_none()
+        });
+        let is_far = |table: usize| tables.outline.tables[table].part != first.part;
+        target.is_queued
+            || target.part != first.part && (store.ring.is_none() || target.needs_primary)
+            || target.has_upkeep && related.any(|(source, holder)| is_far(source) || is_far(holder))
+    };
+    if templates.iter().any(is_outside) {
+        let message = "a transaction stays within one store, so none of its tables or their copies can be in another, or behind a queue";
+        return Err(in_tables(1, message.to_string()));
+    }
+    check_on_ring(
+        store,
+        &Vec::from_iter(templates.iter().copied().filter(|own| own.target().needs_primary)),
+        sample,
+    )?;
+    if store.ring.is_some() {
+        steps[0] = Step::BeginBatch;
+    }
+    Ok(())
 }
 
 fn returned_columns(bound: &Bound) -> Vec<(String, Type)> {
@@ -167,11 +292,22 @@ fn returned_columns(bound: &Bound) -> Vec<(String, Type)> {
     }
 }
 
-impl Preparer<'_> {
+impl<'t> Preparer<'t> {
+    fn new(shared: &'t Shared) -> Preparer<'t> {
+        Preparer {
+            shared,
+            drafts: Vec::new(),
+            names: Vec::new(),
+            uses: Uses::new(&shared.tables),
+            is_in_transaction: false,
+            makes_keys: false,
+        }
+    }
+
     fn check_end(&self) -> Result<()> {
         if self.is_in_transaction {
             fail!(IN_TRANSACTION, "the request has a BEGIN without a COMMIT");
-        } else if !self.drafts.iter().any(|draft| matches!(draft, Draft::Run { .. })) {
+        } else if !self.drafts.iter().any(|draft| matches!(draft, Draft::Run(_))) {
             fail!(SYNTAX, "a request needs a SELECT, INSERT, UPDATE or DELETE");
         }
         Ok(())
@@ -189,7 +325,7 @@ impl Preparer<'_> {
         let parameter = self.names.len();
         self.names.push(name.to_string());
         for draft in self.drafts.iter_mut().rev() {
-            if let Draft::Run { columns, keeps, .. } = draft
+            if let Draft::Run(Run { columns, keeps, .. }) = draft
                 && let Some(column) =
                     columns.iter().position(|(own, _)| own.eq_ignore_ascii_case(name) && !name.is_empty())
             {
@@ -202,7 +338,11 @@ impl Preparer<'_> {
     }
 
     /// Gives the parameters of a statement the names `#0`, `#1` and so on. Also returns its text in pieces.
-    fn renamed(&mut self, tokens: &[TokenWithSpan]) -> Result<(Vec<TokenWithSpan>, Pieces)> {
+    fn renamed(
+        &mut self,
+        tokens: &[TokenWithSpan],
+        is_for_ring: bool,
+    ) -> Result<(Vec<TokenWithSpan>, Pieces)> {
         let (mut renamed, mut pieces, mut text) = (Vec::<TokenWithSpan>::new(), Vec::new(), String::new());
         let mut rest = tokens.iter().peekable();
         while let Some(TokenWithSpan { token, span }) = rest.next() {
@@ -232,11 +372,16 @@ impl Preparer<'_> {
                 _ => None,
             };
             let is_count = match &renamed[..] {
+                [.., using, word] if is_word(word, "TTL") && !is_word(using, "SET") && is_for_ring => true,
                 [.., word, _, comma] if comma.token == Token::Comma => is_word(word, "LIMIT"),
                 [.., word] => is_word(word, "LIMIT") || is_word(word, "OFFSET"),
                 [] => false,
             };
-            let count = Token::Number(PAGE_ROWS.to_string(), false);
+            let count = Token::Number(
+                if renamed.last().is_some_and(|own| is_word(own, "TTL")) { TTL_S } else { PAGE_ROWS }
+                    .to_string(),
+                false,
+            );
             let (token, name) = if is_count && name.is_some() { (&count, None) } else { (token, name) };
             renamed.push(TokenWithSpan {
                 span: *span,
@@ -246,7 +391,11 @@ impl Preparer<'_> {
                         Token::Placeholder(format!("#{parameter}"))
                     }
                     None => {
-                        text += &token.to_string();
+                        text += &if let Token::SingleQuotedString(own) = token {
+                            Value::text(own).literal()
+                        } else {
+                            token.to_string()
+                        };
                         token.clone()
                     }
                 },
@@ -257,59 +406,138 @@ impl Preparer<'_> {
         Ok((renamed, pieces))
     }
 
-    fn add(&mut self, tokens: &[TokenWithSpan], origin: (usize, usize)) -> Result<()> {
+    /// Returns the store of the tables that a statement names, or else the first.
+    fn store_for(&self, tokens: &[TokenWithSpan]) -> Result<&'t StoreTables> {
+        let (tables, words) = (
+            &self.shared.tables,
+            Vec::from_iter(tokens.iter().filter(|own| matches!(own.token, Token::Word(_)))),
+        );
+        let named = words
+            .windows(2)
+            .filter(|pair| ["FROM", "INTO", "UPDATE", "JOIN"].iter().any(|word| is_word(pair[0], word)));
+        let mut named = named.filter_map(|pair| {
+            if let Token::Word(word) = &pair[1].token { tables.outline.find(&word.value) } else { None }
+        });
+        let Some(first) = named.next() else { return Ok(&tables.stores[0]) };
+        let own = &tables.outline.tables[first];
+        if let Some(other) =
+            named.map(|other| &tables.outline.tables[other]).find(|other| other.part != own.part)
+        {
+            fail!(
+                UNSUPPORTED,
+                "{} and {} are in different stores; send each a statement of its own",
+                own.name,
+                other.name
+            );
+        }
+        Ok(tables.store_of(first))
+    }
+
+    fn parsed(&mut self, tokens: &[TokenWithSpan], store: &StoreTables) -> Result<(Body, Pieces)> {
+        let (tokens, pieces) = self.renamed(tokens, store.ring.is_some())?;
+        let Some(ring) = &store.ring else {
+            return Ok((Body::Sql(Rc::new(parse_tokens(tokens, store.dialect)?)), pieces));
+        };
+        let text = String::from_iter(pieces.iter().map(|(text, parameter)| {
+            parameter.map_or_else(|| text.clone(), |own| format!("{text} ${own} "))
+        }));
+        Ok((Body::Cql(faultline_cql::Template::parse(&text, &ring.tables).map_err(of_ring)?), pieces))
+    }
+
+    fn add(&mut self, tokens: &[TokenWithSpan]) -> Result<()> {
         if self.drafts.len() == STEPS_MAX {
             fail!(LIMIT, "a request can have at most {STEPS_MAX} statements");
         }
-        let (dialect, (tokens, pieces)) = (self.tables.dialect, self.renamed(tokens)?);
-        let is = |words: &[&str]| {
-            tokens.len() == words.len() && tokens.iter().zip(words).all(|(own, word)| is_word(own, word))
+        let words = Vec::from_iter(tokens.iter().filter(|own| !matches!(own.token, Token::Whitespace(_))));
+        let is = |wanted: &[&str]| {
+            words.len() == wanted.len() && words.iter().zip(wanted).all(|(own, word)| is_word(own, word))
         };
-        if is_word(&tokens[0], "REQUIRE") {
+        let is_control = ["BEGIN", "START", "COMMIT"].iter().any(|word| is_word(words[0], word))
+            && !words.iter().any(|own| is_word(own, "BATCH"));
+        let draft = if is_word(words[0], "REQUIRE") {
             let wants_row = is(&["REQUIRE", "ROW"]);
             if !wants_row && !is(&["REQUIRE", "NO", "ROW"])
-                || !matches!(self.drafts.last(), Some(Draft::Run { .. }))
+                || !matches!(self.drafts.last(), Some(Draft::Run(_)))
             {
                 fail!(SYNTAX, "write REQUIRE ROW or REQUIRE NO ROW, after the statement that it is about");
             }
-            self.drafts.push(Draft::Other(Step::Require { wants_row }));
-            return Ok(());
-        }
-        let parsed = Rc::new(parse_tokens(tokens, dialect)?);
-        let draft = match (&parsed.statement, self.is_in_transaction) {
-            (ast::Statement::StartTransaction { modes, statements, .. }, false) => {
+            Draft::Other(Step::Require { wants_row })
+        } else if is_control {
+            Draft::Other(self.control(&parse_tokens(tokens.to_vec(), self.shared.tables.dialect)?.statement)?)
+        } else {
+            Draft::Run(self.run(tokens)?)
+        };
+        self.drafts.push(draft);
+        Ok(())
+    }
+
+    fn control(&mut self, statement: &ast::Statement) -> Result<Step> {
+        self.is_in_transaction ^= true;
+        match (statement, self.is_in_transaction) {
+            (ast::Statement::StartTransaction { modes, statements, .. }, true) => {
                 let modes = crate::connection::Modes::of(modes)?;
                 refuse(&[
                     (!statements.is_empty(), "a block of statements"),
                     (modes.is_read_only == Some(true), "READ ONLY in a request"),
                 ])?;
-                self.is_in_transaction = true;
-                Draft::Other(Step::Begin(modes.isolation))
+                Ok(Step::Begin(modes.isolation))
             }
-            (ast::Statement::Commit { chain: false, .. }, true) => {
-                self.is_in_transaction = false;
-                Draft::Other(Step::Commit)
-            }
-            (
-                ast::Statement::Query(_)
-                | ast::Statement::Insert(_)
-                | ast::Statement::Update(_)
-                | ast::Statement::Delete(_),
-                _,
-            ) => {
-                let bound =
-                    Statement::prepared(Rc::clone(&parsed), self.uses.known(self.names.len()), dialect)
-                        .bound(&self.tables.schema)?;
-                self.uses.collect(&bound, self.drafts.len());
-                Draft::Run { columns: returned_columns(&bound), parsed, pieces, keeps: Vec::new(), origin }
-            }
-            (other, _) => fail!(
-                UNSUPPORTED,
-                "{} cannot stand here; a request has SELECT, INSERT, UPDATE, DELETE and REQUIRE, and BEGIN before each COMMIT",
-                shortened(other)
-            ),
-        };
-        self.drafts.push(draft);
-        Ok(())
+            (ast::Statement::Commit { chain: false, .. }, false) => Ok(Step::Commit),
+            (other, _) => misplaced(other),
+        }
     }
+
+    fn run(&mut self, tokens: &[TokenWithSpan]) -> Result<Run<'t>> {
+        let (tables, store, step) = (&self.shared.tables, self.store_for(tokens)?, self.drafts.len());
+        let (completed, made_keys) = with_keys(tables, tokens).filter(|_| self.makes_keys).unzip();
+        let (body, pieces) = self.parsed(completed.as_deref().unwrap_or(tokens), store)?;
+        if let Body::Sql(parsed) = &body
+            && !matches!(
+                parsed.statement,
+                ast::Statement::Query(_)
+                    | ast::Statement::Insert(_)
+                    | ast::Statement::Update(_)
+                    | ast::Statement::Delete(_)
+            )
+        {
+            return misplaced(&parsed.statement);
+        }
+        let (outlines, bound) = body.outlines(tables, store, self.uses.known(self.names.len()))?;
+        let columns = match &bound {
+            Some(bound) => {
+                self.uses.collect(bound, step);
+                returned_columns(bound)
+            }
+            None => {
+                (0..)
+                    .zip(&outlines)
+                    .for_each(|(place, own)| self.uses.collect_outline(own, step + place * STEPS_MAX));
+                let typed = |column: faultline_tables::schema::ColumnId| {
+                    tables.schema.tables[column.table].columns[column.column].ty.clone()
+                };
+                outlines[0]
+                    .returned
+                    .iter()
+                    .map(|(name, item)| (name.clone(), item.column().map_or(Type::INT, typed)))
+                    .collect()
+            }
+        };
+        Ok(Run {
+            store,
+            body,
+            pieces,
+            outlines,
+            columns,
+            keeps: Vec::new(),
+            made_keys: made_keys.unwrap_or_default(),
+        })
+    }
+}
+
+fn misplaced<T>(statement: &ast::Statement) -> Result<T> {
+    fail!(
+        UNSUPPORTED,
+        "{} cannot stand here; a request has SELECT, INSERT, UPDATE, DELETE and REQUIRE, and BEGIN before each COMMIT",
+        shortened(statement)
+    )
 }

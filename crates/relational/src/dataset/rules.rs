@@ -3,21 +3,26 @@
 //! The rows stand in one store without secondary indexes. Each key ends with its row's keyspace ID, so two shards' rows
 //! with the same primary key are both there.
 
-use super::Tables;
+use super::copies::{ColumnCopy, TableCopy, are_same};
+use super::tables::{StoreTables, Tables};
 use crate::bind::Main;
 use crate::error::{Result, fail};
 use crate::execute::{Backend, Executor};
 use crate::plan::Plan;
 use crate::program::Statement;
 use crate::schema::{Placement, Schema, Table};
+use faultline_cells::fragment::Fragment;
 use faultline_rows::answer::SqlError;
-use faultline_rows::database::{Found, Rule, UncheckedKey, Written};
 use faultline_rows::key::{IndexId, Key};
 use faultline_rows::program::{Program, Session};
 use faultline_rows::storage::ReadOnly;
 use faultline_rows::store::{Change, Content, Store, Stored};
 use faultline_rows::time::START_US;
+use faultline_rows::value::{Row, Value};
+use faultline_tables::database::{Found, Rule, UncheckedKey, Written};
+use faultline_tables::schema as outline;
 use sqlparser::ast;
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 struct Query {
@@ -46,7 +51,10 @@ pub(super) fn compile(tables: &Rc<Tables>, text: &str) -> Result<Rc<dyn Rule>> {
         });
         query.plan.walk(&mut |plan| combines_rows |= plan.parts().1.iter().any(|expr| expr.has_subquery()));
     }
-    let is_about_single_rows = scans == 1 && !combines_rows;
+    // A ring has no commits, whose versions could be tested one by one.
+    let is_on_ring =
+        |id: &IndexId| tables.place_of(*id).is_some_and(|own| tables.store_of(own).ring.is_some());
+    let is_about_single_rows = scans == 1 && !combines_rows && !bound.tables.iter().any(is_on_ring);
     Ok(Rc::new(Query {
         tables: Rc::clone(tables),
         schema: Rc::new(schema),
@@ -76,7 +84,9 @@ impl Rule for Query {
     }
 
     fn reads(&self, mark: &Key) -> bool {
-        self.reads.contains(&mark.marked().0.index())
+        self.tables
+            .place_of(mark.marked().0.index())
+            .is_some_and(|own| self.reads.contains(&self.tables.schema.tables[own].id))
     }
 
     fn constraint(&self) -> Option<String> {
@@ -97,7 +107,11 @@ impl Rule for Query {
             }
             _ => return None,
         };
-        joins.is_empty().then(|| format!("ALTER TABLE {name} ADD {constraint};"))
+        let is_on_ring = |id: &IndexId| {
+            self.tables.place_of(*id).is_some_and(|own| self.tables.store_of(own).ring.is_some())
+        };
+        (joins.is_empty() && !self.reads.iter().any(is_on_ring))
+            .then(|| format!("ALTER TABLE {name} ADD {constraint};"))
     }
 
     fn find(&self, written: &[Written], has_initial_rows: bool) -> std::result::Result<Found, SqlError> {
@@ -134,8 +148,18 @@ pub(super) fn unchecked_keys(tables: &Tables) -> Vec<UncheckedKey> {
     let joined = |names: &[String], separator: &str, each: &dyn Fn(String) -> String| {
         Vec::from_iter(names.iter().map(|name| each(quoted(name)))).join(separator)
     };
+    let is_sharded = |table: &outline::Table| {
+        !table.is_reference && matches!(table.store, outline::Store::HashShards | outline::Store::RangeShards)
+    };
     let mut all = Vec::new();
-    for table in tables.schema.tables.iter().filter(|table| table.placement != Placement::Reference) {
+    for table in tables
+        .schema
+        .tables
+        .iter()
+        .zip(&tables.outline.tables)
+        .filter(|(_, own)| is_sharded(own))
+        .map(|(table, _)| table)
+    {
         let (shard_key, from) = (table.shard_key(), quoted(&table.name));
         let whole = table
             .indexes
@@ -186,36 +210,154 @@ pub(super) fn unchecked_keys(tables: &Tables) -> Vec<UncheckedKey> {
     all
 }
 
-/// Returns a query for the rows that lack their entry in a global index, and for the entries that lack their row.
-pub(super) fn index_rule(tables: &Tables) -> Option<String> {
-    let (quoted, mut parts) = (|name: &str| tables.dialect.quoted(name), Vec::new());
-    for table in &tables.schema.tables {
-        for (index, entries) in
-            table.global_indexes().filter_map(|(index, id)| Some((index, tables.schema.table_by_id(id)?)))
-        {
-            let each = |columns: &[usize], separator: &str, write: &dyn Fn(String) -> String| {
-                Vec::from_iter(columns.iter().map(|own| write(quoted(&table.columns[*own].name))))
-                    .join(separator)
-            };
-            let (indexed, key) = (Vec::from_iter(index.required()), table.primary_key());
-            let is_same = |own: String| format!("(a.{own} = b.{own} OR a.{own} IS NULL AND b.{own} IS NULL)");
-            let on = each(&key, " AND ", &|own| format!("a.{own} = b.{own}"))
-                + " AND "
-                + &each(&table.entry_columns(index), " AND ", &is_same);
-            let (known, absent) = (
-                each(&indexed, " AND ", &|own| format!("a.{own} IS NOT NULL")),
-                each(&key[..1], "", &|own| format!("b.{own} IS NULL")),
-            );
-            let row = each(&key, ", '/', ", &|own| format!("a.{own}"));
-            for (from, other) in [(table, entries), (entries, table)] {
-                let lacking = other.name.replace(['\'', '\\'], "");
-                parts.push(format!(
-                    "SELECT CONCAT({row}) AS row_key, '{lacking}' AS missing_in FROM {} a LEFT JOIN {} b ON {on} WHERE {known} AND {absent}",
-                    quoted(&from.name),
-                    quoted(&other.name)
-                ));
-            }
-        }
+/// Returns a query for the rows that lack their copy or their entry in a global index, for the copies that lack their
+/// row, and for the columns that differ from their originals.
+pub(super) fn copy_rule(tables: &Tables) -> Option<String> {
+    let (all, mut parts) = (&tables.schema.tables, Vec::new());
+    let table = |place: usize| tables.dialect.quoted(&all[place].name);
+    let column = |alias: &str, place: usize, column: usize| {
+        format!("{alias}.{}", tables.dialect.quoted(&all[place].columns[column].name))
+    };
+    let same = |one: String, other: String| format!("({one} = {other} OR {one} IS NULL AND {other} IS NULL)");
+    let mut add = |(alias, place): (&str, usize), key: &[usize], lacking: usize, rest: String| {
+        let key = Vec::from_iter(key.iter().map(|own| column(alias, place, *own))).join(", '/', ");
+        parts.push(format!(
+            "SELECT CONCAT({key}) AS row_key, '{}' AS missing_in FROM {rest}",
+            all[lacking].name.replace(['\'', '\\'], "")
+        ));
+    };
+    for TableCopy { holder, source, columns, required } in &tables.copies.tables {
+        let (holder, source) = (*holder, *source);
+        // No query can name a hidden key, so the other columns stand for it.
+        let columns = Vec::from_iter(
+            columns.iter().copied().filter(|(_, original)| *original < all[source].visible().len()),
+        );
+        let key = if all[source].has_hidden_key() { required.clone() } else { all[source].primary_key() };
+        let pair = |(own, original): &(usize, usize)| match (
+            column("c", holder, *own),
+            column("s", source, *original),
+        ) {
+            (own, other) if key.contains(original) => format!("{own} = {other}"),
+            (own, other) => same(own, other),
+        };
+        let on = Vec::from_iter(columns.iter().map(pair)).join(" AND ");
+        let own_key = Vec::from_iter(
+            key.iter().filter_map(|original| Some(columns.iter().find(|(_, own)| own == original)?.0)),
+        );
+        let known = String::from_iter(
+            required.iter().map(|own| format!(" AND {} IS NOT NULL", column("s", source, *own))),
+        );
+        let (sources, holders) = (table(source), table(holder));
+        add(
+            ("s", source),
+            &key,
+            holder,
+            format!(
+                "{sources} s LEFT JOIN {holders} c ON {on} WHERE {} IS NULL{known}",
+                column("c", holder, own_key[0])
+            ),
+        );
+        add(
+            ("c", holder),
+            &own_key,
+            source,
+            format!(
+                "{holders} c LEFT JOIN {sources} s ON {on} WHERE {} IS NULL",
+                column("s", source, key[0])
+            ),
+        );
+    }
+    for ColumnCopy { holder, column: own, by, source, original } in tables.copies.columns.iter().copied() {
+        let on =
+            format!("{} = {}", column("c", holder, by), column("s", source, all[source].primary_key()[0]));
+        let is_same = same(column("c", holder, own), column("s", source, original));
+        add(
+            ("c", holder),
+            &all[holder].primary_key(),
+            holder,
+            format!("{} c JOIN {} s ON {on} WHERE {is_same} IS NOT TRUE", table(holder), table(source)),
+        );
     }
     (!parts.is_empty()).then(|| parts.join(" UNION ALL "))
+}
+
+/// Returns whether a row of a table has a copy that differs from the last written version of its source.
+pub(super) fn lags(
+    tables: &Tables,
+    table: usize,
+    row: &Row,
+    written: &mut dyn FnMut(&Key) -> Option<Option<Row>>,
+) -> bool {
+    let (all, holder) = (&tables.schema.tables, &tables.schema.tables[table]);
+    let of_table = tables.copies.table_copy(table).is_some_and(|copy| {
+        let source = &all[copy.source];
+        let key = source
+            .primary_key()
+            .into_iter()
+            .filter_map(|original| Some(&row[copy.columns.iter().find(|(_, own)| *own == original)?.0]));
+        written(&source.key_of(&source.keyed(key))).is_some_and(|last| {
+            last.and_then(|last| copy.of(holder, &last))
+                .is_none_or(|last| copy.columns.iter().any(|(own, _)| !are_same(&last[*own], &row[*own])))
+        })
+    });
+    of_table
+        || tables.copies.columns.iter().filter(|copy| copy.holder == table).any(|copy| {
+            let last =
+                written(&all[copy.source].key_of(&all[copy.source].keyed([&row[copy.by]].into_iter())))
+                    .flatten();
+            last.is_some_and(|last| {
+                !are_same(&holder.typed(copy.column, &last[copy.original]), &row[copy.column])
+            })
+        })
+}
+
+/// Returns how the cells of a ring differ from those that it began with.
+pub(super) fn written_cells(
+    tables: &Tables,
+    store: &StoreTables,
+    ranges: &[Rc<Fragment>],
+    now_us: i64,
+) -> Vec<Written> {
+    let (mut written, Some((ring, initial))) =
+        (BTreeMap::new(), store.ring.as_ref().zip(tables.cells(store)))
+    else {
+        return Vec::new();
+    };
+    for (shape, id) in &ring.twins {
+        let table = tables.schema.table_by_id(*id).expect("the twin is in the schema");
+        let key = |row: &Row| table.key_of(row).mark(table.point_of(row));
+        // SQL sees a collection as its text.
+        let shown = |row: Row| {
+            Row::from_iter(row.iter().zip(&table.columns).map(|(value, own)| {
+                if own.ty.is_text() && !value.is_null() {
+                    Value::text(value.to_string())
+                } else {
+                    value.clone()
+                }
+            }))
+        };
+        // The generated rows of the twin differ from the cells in these columns.
+        let varies = shape.columns.iter().any(|own| own.type_name.ends_with("STATIC"))
+            || shape
+                .columns
+                .iter()
+                .any(|own| own.sql_type == "TEXT" && !matches!(&*own.type_name, "text" | "ascii"));
+        for (before, after) in initial.iter().zip(ranges).filter(|(before, after)| varies || before != after)
+        {
+            written.extend(
+                ring.tables
+                    .rows_in(shape.id, before, START_US)
+                    .into_iter()
+                    .map(|row| (key(&shown(row)), None)),
+            );
+            written.extend(
+                ring.tables
+                    .rows_in(shape.id, after, now_us)
+                    .into_iter()
+                    .map(shown)
+                    .map(|row| (key(&row), Some(row))),
+            );
+        }
+    }
+    written.into_iter().collect()
 }

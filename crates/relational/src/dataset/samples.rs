@@ -123,7 +123,10 @@ impl Sampler {
                 )
             }
             Type::Interval => Value::Interval(Interval { micros: number * MINUTE_US, ..Interval::default() }),
-            Type::Uuid => Value::Uuid((u128::from(mix(k)) << 64 | u128::from(k)).to_be_bytes()),
+            Type::Uuid => {
+                // Version 1 is what a ring's `timeuuid` needs.
+                Value::Uuid((u128::from(mix(k) & !0xf000 | 0x1000) << 64 | u128::from(k)).to_be_bytes())
+            }
             Type::Json { .. } => Value::text(format!("{{\"n\": {number}}}")),
             Type::Enum(own) => own.labels.get(k as usize).map_or(Value::Null, Value::text),
             Type::Array(inner) => {

@@ -1,20 +1,21 @@
 //! Runs the statements that create and fill a scenario's tables. They can be a dump, or a history of migrations.
 
 use super::at_line;
-use super::sizes::{self, Sizes};
+use super::sizes::{self, Original, Sizes};
 use crate::Dialect;
 use crate::error::{Code, Error, Result, fail, shortened};
 use crate::execute::{Backend, Executor};
 use crate::parse::{Parsed, parse_tokens, tokenize};
 use crate::program::Statement;
 use crate::schema::{Placement, Schema, Table};
-use faultline_rows::database::{Skipped, SourceError};
 use faultline_rows::key::{IndexId, Key};
 use faultline_rows::program::Session;
 use faultline_rows::splitter::{Piece, Splitter, Syntax};
 use faultline_rows::storage::Exclusive;
 use faultline_rows::store::{Change, Content, Store};
 use faultline_rows::time::START_US;
+use faultline_rows::value::Row;
+use faultline_tables::database::{Skipped, SourceError};
 use sqlparser::ast;
 use sqlparser::tokenizer::{Token, TokenWithSpan, Whitespace};
 use std::collections::{BTreeMap, BTreeSet};
@@ -73,10 +74,39 @@ pub struct Hints {
     pub columns: BTreeMap<String, Sizes>,
     /// The `REFERENCES` after columns, which MySQL does not enforce: the column, its table, and its column there.
     pub references: Vec<(String, String, Option<String>)>,
+    /// The table's own original, under `None`, and that of each copied column.
+    pub copies: BTreeMap<Option<String>, Original>,
+    /// The columns' types, as they were written.
+    pub type_names: BTreeMap<String, String>,
 }
 
+impl Hints {
+    /// Reads the comments of a table's declaration, each with the column on whose line it stands.
+    pub fn read(&mut self, comments: impl Iterator<Item = (String, Option<String>)>) -> Result<()> {
+        for (comment, column) in comments {
+            let sizes = sizes::read(&comment)?;
+            self.rows = sizes.rows.or(self.rows);
+            if let Some(original) = sizes::read_copy(&comment) {
+                self.copies.insert(column.clone().filter(|_| original.column.is_some()), original);
+            }
+            match column {
+                Some(column) => drop(self.columns.insert(column, sizes)),
+                None if sizes.values.is_some() => {
+                    fail!(DEFINITION, "a number of values belongs on the line of its column")
+                }
+                None => {}
+            }
+        }
+        Ok(())
+    }
+}
+
+/// The tables of all stores that have been read.
+#[derive(Clone)]
 pub struct Script {
+    /// The dialect and the part of the store that is being read.
     pub dialect: Dialect,
+    pub part: usize,
     pub store: Store,
     pub hints: BTreeMap<IndexId, Hints>,
     /// The tables that an `INSERT` has named.
@@ -87,18 +117,20 @@ pub struct Script {
     steps: u32,
 }
 
-pub fn run(text: &str, dialect: Dialect) -> std::result::Result<Script, SourceError> {
-    let mut script = Script {
-        dialect,
-        store: Store::default(),
-        hints: BTreeMap::new(),
-        filled: BTreeSet::new(),
-        skipped: Vec::new(),
-        postponed: Vec::new(),
-        steps: 0,
-    };
-    let text = text.replace("\r\n", "\n").replace('\r', "\n");
-    let mut splitter = Splitter::new(if dialect.is_mysql() { Syntax::MySql } else { Syntax::PostgreSql });
+/// One part of a store's text, which begins on a line.
+pub enum Part<'t> {
+    /// A statement, with the comments above it and after it.
+    Statement(&'t str, [Option<String>; 2]),
+    Skipped(String),
+}
+
+/// Calls `each` for every statement of a text, and for every line of data.
+pub fn split(
+    text: &str,
+    syntax: Syntax,
+    mut each: impl FnMut(usize, Part) -> std::result::Result<(), SourceError>,
+) -> std::result::Result<(), SourceError> {
+    let (text, mut splitter) = (text.replace("\r\n", "\n").replace('\r', "\n"), Splitter::new(syntax));
     let (mut lines, mut above, mut first_line) = ((1..).zip(text.split_inclusive('\n')), None, 1);
     while let Some((number, line)) = lines.next() {
         let is_delimiter = |line: &str| {
@@ -109,7 +141,7 @@ pub fn run(text: &str, dialect: Dialect) -> std::result::Result<Script, SourceEr
             // `mysqldump` changes the delimiter around triggers and procedures, and then changes it back.
             if is_delimiter(line) {
                 lines.find(|(_, line)| is_delimiter(line));
-                script.skip(number, "DELIMITER");
+                each(number, Part::Skipped("DELIMITER".to_string()))?;
                 continue;
             }
         }
@@ -118,15 +150,16 @@ pub fn run(text: &str, dialect: Dialect) -> std::result::Result<Script, SourceEr
         while let Some(piece) = pieces.next() {
             let after = splitter.free_comment.clone().filter(|_| pieces.peek().is_none());
             match piece {
-                Piece::Command(command) => {
-                    script.skip(number, &format!("\\{}", command.split(' ').next().unwrap_or_default()))
-                }
+                Piece::Command(command) => each(
+                    number,
+                    Part::Skipped(format!("\\{}", command.split(' ').next().unwrap_or_default())),
+                )?,
                 Piece::Statement(ref text) if let Some(target) = copy_target(text) => {
                     for (number, line) in lines.by_ref().take_while(|(_, line)| line.trim_end() != "\\.") {
-                        script.statement(&copied_row(target, line), number, [None, None])?;
+                        each(number, Part::Statement(&copied_row(target, line), [None, None]))?;
                     }
                 }
-                Piece::Statement(text) => script.statement(&text, first_line, [above.take(), after])?,
+                Piece::Statement(text) => each(first_line, Part::Statement(&text, [above.take(), after]))?,
             }
             first_line = number;
         }
@@ -134,13 +167,10 @@ pub fn run(text: &str, dialect: Dialect) -> std::result::Result<Script, SourceEr
             above = splitter.free_comment.clone();
         }
     }
-    if let Some(Piece::Statement(text)) = splitter.finish() {
-        script.statement(&text, first_line, [above, None])?;
+    match splitter.finish() {
+        Some(Piece::Statement(text)) => each(first_line, Part::Statement(&text, [above, None])),
+        _ => Ok(()),
     }
-    for (line, text) in std::mem::take(&mut script.postponed) {
-        script.statement(&text, line, [None, None])?;
-    }
-    Ok(script)
 }
 
 /// Returns the table and the columns of a `COPY … FROM stdin`.
@@ -157,7 +187,7 @@ fn copied_row(target: &str, line: &str) -> String {
 }
 
 /// Returns each comment of a `CREATE TABLE`, with the first word of the last definition that has text on its line.
-fn comments(tokens: &[TokenWithSpan]) -> Vec<(String, Option<ast::Ident>)> {
+pub fn comments(tokens: &[TokenWithSpan]) -> Vec<(String, Option<ast::Ident>)> {
     let (mut all, mut depth, mut is_at_start) = (Vec::new(), 0, false);
     let mut last: Option<(ast::Ident, u64)> = None;
     for TokenWithSpan { token, span } in tokens {
@@ -182,10 +212,58 @@ fn comments(tokens: &[TokenWithSpan]) -> Vec<(String, Option<ast::Ident>)> {
 }
 
 impl Script {
+    pub fn new() -> Script {
+        let (mut store, hints, filled): (Store, _, _) = Default::default();
+        store.apply(&Change {
+            key: Key::schema(),
+            content: Some(Content::Schema(Rc::new(Schema::lenient()))),
+            point: None,
+        });
+        Script {
+            dialect: Dialect::MySql,
+            part: 0,
+            store,
+            hints,
+            filled,
+            skipped: Vec::new(),
+            postponed: Vec::new(),
+            steps: 0,
+        }
+    }
+
+    /// Adds the tables of a SQL database.
+    pub fn run(&mut self, text: &str, dialect: Dialect) -> std::result::Result<(), SourceError> {
+        self.dialect = dialect;
+        split(text, if dialect.is_mysql() { Syntax::MySql } else { Syntax::PostgreSql }, |line, part| {
+            match part {
+                Part::Statement(text, around) => self.statement(text, line, around),
+                Part::Skipped(what) => {
+                    self.skip(line, &what);
+                    Ok(())
+                }
+            }
+        })?;
+        std::mem::take(&mut self.postponed)
+            .into_iter()
+            .try_for_each(|(line, text)| self.statement(&text, line, [None, None]))
+    }
+
+    /// Adds rows to a table, without looking at their types.
+    pub fn add_rows(&mut self, table: &Table, rows: Vec<Row>) {
+        self.filled.extend(rows.first().map(|_| table.id));
+        for row in rows {
+            self.store.apply(&Change {
+                key: table.key_of(&row),
+                point: table.point_of(&row),
+                content: Some(Content::Row(row)),
+            });
+        }
+    }
+
     pub fn skip(&mut self, line: usize, what: &str) {
-        match self.skipped.iter_mut().find(|skipped| skipped.what == what) {
+        match self.skipped.iter_mut().find(|skipped| skipped.what == what && skipped.part == self.part) {
             Some(skipped) => skipped.count += 1,
-            None => self.skipped.push(Skipped { what: what.to_string(), line, count: 1 }),
+            None => self.skipped.push(Skipped { part: self.part, what: what.to_string(), line, count: 1 }),
         }
     }
 
@@ -194,7 +272,7 @@ impl Script {
     }
 
     /// Runs or skips one statement. `around` has the comments above it and after it.
-    fn statement(
+    pub fn statement(
         &mut self,
         text: &str,
         line: usize,
@@ -242,7 +320,9 @@ impl Script {
                 let is_essential = name == "CREATE TABLE" || object.is_none() && !sets_sequence;
                 let is_unread =
                     error.code() == Some(Code::SYNTAX) && object.is_some_and(|object| object >= 2);
-                let is_of_no_table = matches!(error.code(), Some(Code::NO_PARENT_TABLE));
+                let has_skipped_view = self.skipped.iter().any(|own| own.what.starts_with("CREATE VIEW"));
+                let is_of_no_table = error.code() == Some(Code::NO_PARENT_TABLE)
+                    || error.code() == Some(Code::NO_TABLE) && has_skipped_view && name == "CREATE INDEX";
                 if is_essential
                     || !(is_unread
                         || is_of_no_table
@@ -336,17 +416,20 @@ impl Script {
                 ));
             }
         }
-        for (comment, column) in around.into_iter().flatten().map(|own| (own, None)).chain(comments) {
-            let sizes = sizes::read(&comment)?;
-            hints.rows = sizes.rows.or(hints.rows);
-            match column.filter(|name| create.columns.iter().any(|own| own.name.value == name.value)) {
-                Some(column) => drop(hints.columns.insert(dialect.name(&column), sizes)),
-                None if sizes.values.is_some() => {
-                    fail!(DEFINITION, "a number of values belongs on the line of its column")
-                }
-                None => {}
-            }
-        }
+        let named = |name: Option<ast::Ident>| {
+            name.filter(|name| create.columns.iter().any(|own| own.name.value == name.value))
+                .map(|name| dialect.name(&name))
+        };
+        hints.read(
+            around
+                .into_iter()
+                .flatten()
+                .map(|own| (own, None))
+                .chain(comments.into_iter().map(|(own, name)| (own, named(name)))),
+        )?;
+        hints
+            .type_names
+            .extend(create.columns.iter().map(|own| (dialect.name(&own.name), own.data_type.to_string())));
         // MySQL's schemas declare a flag as `INT(1)`.
         for flag in create.columns.iter().filter(|own| own.data_type == ast::DataType::Int(Some(1))) {
             hints.columns.entry(dialect.name(&flag.name)).or_default().values.get_or_insert(2);

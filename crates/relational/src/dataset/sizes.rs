@@ -1,4 +1,4 @@
-//! Reads the sizes in comments: `1M rows`, `1000 values, skewed`. A size is a whole clause of its comment, so prose such
+//! Reads the sizes and the copies in comments: `1M rows`, `1000 values, skewed`, `copy of users.name`. Each is a whole clause of its comment, so prose such
 //! as `1 row per user` is none.
 
 use crate::error::{Result, fail, shortened};
@@ -11,6 +11,28 @@ pub struct Sizes {
     pub rows: Option<u64>,
     pub values: Option<u64>,
     pub is_skewed: bool,
+}
+
+/// What `copy of channels.name by channel_id` or `copy of videos` names.
+#[derive(Clone, Debug)]
+pub struct Original {
+    pub table: String,
+    pub column: Option<String>,
+    pub by: Option<String>,
+}
+
+pub fn read_copy(comment: &str) -> Option<Original> {
+    comment.split([';', ',']).find_map(|clause| {
+        let words = Vec::from_iter(clause.trim().trim_end_matches('.').split_whitespace());
+        let (name, by) = match words[..] {
+            [copy, "of", name] if copy.eq_ignore_ascii_case("copy") => (name, None),
+            [copy, "of", name, "by", by] if copy.eq_ignore_ascii_case("copy") => (name, Some(by.to_string())),
+            _ => return None,
+        };
+        let (table, column) =
+            name.rsplit_once('.').map_or((name, None), |(table, column)| (table, Some(column.to_string())));
+        Some(Original { table: table.to_string(), column, by })
+    })
 }
 
 pub fn read(comment: &str) -> Result<Sizes> {
@@ -43,9 +65,12 @@ fn count(typed: &str, least: f64) -> Result<Option<u64>> {
         "m" | "million" => 1e6,
         "b" | "g" | "bn" | "billion" => 1e9,
         "t" | "trillion" => 1e12,
-        _ => return Ok(None),
+        _ if typed.contains(' ') => return Ok(None),
+        _ => f64::NAN,
     };
-    if !digits.contains(|own: char| own.is_ascii_digit()) || digits.contains(char::is_alphabetic) {
+    if !digits.contains(|own: char| own.is_ascii_digit())
+        || digits.contains(char::is_alphabetic) && digits.parse::<f64>().is_err()
+    {
         return Ok(None);
     }
     // A comma separates thousands only if three digits follow it.
@@ -61,4 +86,9 @@ fn count(typed: &str, least: f64) -> Result<Option<u64>> {
             shortened(typed)
         ),
     }
+}
+
+/// Reads a number of rows as it would stand in a comment, such as `2.5M`.
+pub fn read_size(typed: &str) -> Option<u64> {
+    read(&format!("{} rows", typed.trim())).ok()?.rows
 }

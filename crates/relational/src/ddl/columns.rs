@@ -132,9 +132,14 @@ impl Editor {
             ColumnOption::Null | ColumnOption::NotNull => {
                 column.is_required = *option == ColumnOption::NotNull
             }
-            ColumnOption::Default(value) => {
-                column.default = Some(self.stored_in(draft, place, value, false)?)
-            }
+            ColumnOption::Default(value) => match self.stored_in(draft, place, value, false) {
+                // A dump's own functions are skipped.
+                Err(crate::error::Error::Sql(error))
+                    if self.schema.is_lenient
+                        && error.0 == crate::error::Code::NO_FUNCTION
+                        && value.to_string().contains('.') => {}
+                default => column.default = Some(default?),
+            },
             ColumnOption::OnUpdate(value) => {
                 column.on_update = Some(self.stored_in(draft, place, value, false)?)
             }

@@ -50,6 +50,7 @@ impl Editor {
             parts,
             is_unique: true,
             has_one_null: false,
+            is_implicit: false,
             conditions: Vec::new(),
             serves: Serves::Order,
             entries: None,
@@ -156,6 +157,7 @@ impl Editor {
             parts,
             is_unique,
             has_one_null: false,
+            is_implicit: false,
             conditions: Vec::new(),
             serves: Serves::Order,
             entries: None,
@@ -163,6 +165,19 @@ impl Editor {
     }
 
     pub(super) fn create_index(&mut self, draft: &mut Draft, create: &ast::CreateIndex) -> Result<()> {
+        let before = draft.table.indexes.len();
+        self.add_created_index(draft, create)?;
+        let serves = |own: &&Index| own.serves == Serves::Order && own.conditions.is_empty();
+        let columns =
+            draft.table.indexes.get(before).filter(serves).and_then(Index::columns).unwrap_or_default();
+        draft
+            .table
+            .indexes
+            .retain(|own| !own.is_implicit || own.columns().is_none_or(|own| !columns.starts_with(&own)));
+        Ok(())
+    }
+
+    fn add_created_index(&mut self, draft: &mut Draft, create: &ast::CreateIndex) -> Result<()> {
         let name = create.name.as_ref().map(|name| self.dialect.last_name(name));
         if create.if_not_exists && name.as_ref().is_some_and(|name| self.has_index(&draft.table, name)) {
             return Ok(());
@@ -305,7 +320,7 @@ impl Editor {
             && !table.indexes.iter().any(|index| index.columns().is_some_and(|own| own.starts_with(&columns)))
         {
             let parts = columns.iter().map(|column| self.part(table.own(*column))).collect();
-            self.add_index(draft, name.map(|name| name.value.clone()), parts, false)?;
+            self.add_index(draft, name.map(|name| name.value.clone()), parts, false)?.is_implicit = true;
         }
         draft.table.foreign_keys.push(ForeignKey {
             name: own_name,

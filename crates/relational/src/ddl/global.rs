@@ -27,15 +27,21 @@ impl Editor {
                 "a global index on a reference table or on an index",
             ),
         ])?;
-        if table.has_hidden_key() {
+        if table.has_hidden_key() && !self.schema.is_lenient {
             fail!(DEFINITION, "table {} needs a primary key for a global index", table.name);
         }
         // MySQL names an index after its first column, which is too short a name for a table.
-        let is_short = table.find_column(&index.name, self.dialect).is_some();
+        // It also lets two tables have indexes of one name.
+        let is_shared = self.schema.is_lenient && self.schema.find_table(&index.name).is_some();
+        let is_short = is_shared || table.find_column(&index.name, self.dialect).is_some();
         let name = if is_short { format!("{}_by_{}", table.name, index.name) } else { index.name.clone() };
         self.check_unused(&name)?;
-        let column =
-            |own: usize| Column::plain(table.columns[own].name.clone(), table.columns[own].ty.clone());
+        let column = |own: usize| {
+            Column::plain(
+                table.visible().get(own).map_or("row_id", |own| &own.name).to_string(),
+                table.columns[own].ty.clone(),
+            )
+        };
         let id = IndexId(self.schema.new_id());
         let mut entries = Table {
             id,
@@ -47,6 +53,8 @@ impl Editor {
             placement: Placement::Default,
             is_index: true,
             scale: None,
+            ranges: None,
+            watch: Default::default(),
         };
         let key = 0..if index.is_unique { index.parts.len() } else { entries.columns.len() };
         entries.indexes.push(Index {

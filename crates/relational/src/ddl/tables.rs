@@ -41,6 +41,8 @@ impl Editor {
             placement: Placement::Default,
             is_index: false,
             scale: None,
+            ranges: None,
+            watch: Default::default(),
         };
         self.edit_table(&table, |editor, draft| {
             editor.add_hidden_key(draft);
@@ -118,8 +120,9 @@ impl Editor {
         } else if table.visible().is_empty() {
             fail!(DEFINITION, "table {} needs a column", table.name);
         }
-        let keys =
-            table.indexes.iter().filter(|index| self.dialect.is_mysql() && index.serves != Serves::Nothing);
+        let keys = table.indexes.iter().filter(|index| {
+            self.dialect.is_mysql() && !self.schema.is_lenient && index.serves != Serves::Nothing
+        });
         for column in keys.flat_map(|index| &index.parts).filter_map(IndexPart::column) {
             if let Column { name, ty: Type::Text { length: None, .. }, .. } = &table.columns[column] {
                 fail!(

@@ -48,7 +48,7 @@ impl Executor<'_> {
     ) -> Result<()> {
         let [old, new] = versions.map(|row| table.entry_of(index, row?));
         let entries = index.entries.and_then(|id| self.schema.table_by_id(id)).cloned();
-        let Some(entries) = entries.filter(|_| old != new) else { return Ok(()) };
+        let Some(entries) = entries.filter(|own| old != new && !own.watch.is_deferred) else { return Ok(()) };
         for (entry, is_new) in [(old, false), (new, true)] {
             let Some(entry) = entry else { continue };
             if entries.point_of(&entry).is_none_or(|point| self.storage().owned().contains(&point)) {

@@ -7,12 +7,13 @@ use crate::expr::Source;
 use crate::plan::Scan;
 use crate::planner::access::equal_values;
 use crate::schema::Table;
-use faultline_rows::answer::{Output, Reads, RowRead};
-use faultline_rows::key::Key;
+use faultline_rows::answer::{Changed, Output, Reads, RowRead};
+use faultline_rows::key::{IndexId, Key};
 use faultline_rows::program::Stop;
 use faultline_rows::storage::{Purpose, Search};
 use faultline_rows::store::{Content, Mark, Stored};
 use faultline_rows::value::{Row, Value};
+use std::rc::Rc;
 
 /// Most rows of one statement on one server whose versions are checked.
 const READS_MAX: usize = 1_000;
@@ -20,6 +21,9 @@ const READS_MAX: usize = 1_000;
 #[derive(Default)]
 pub(super) struct State {
     reads: Reads,
+    changed: Vec<Changed>,
+    /// The table that the statement updates, with the columns that it assigns.
+    pub assigned: Option<(IndexId, Rc<[usize]>)>,
     unsimulated_rows: f64,
     /// The number of rows after which a limit would end the scan of a source.
     pub limit: Option<(Source, u64)>,
@@ -32,15 +36,34 @@ fn mark_key(table: &Table, row: &[Value]) -> Key {
 impl Executor<'_> {
     /// Completes the result of a program that has run on a server.
     pub fn finish_with(self, result: Result<Output>) -> std::result::Result<Output, Stop> {
-        let State { mut reads, unsimulated_rows, .. } = self.observed;
+        let State { mut reads, changed, unsimulated_rows, .. } = self.observed;
         reads.rows.dedup();
         let output = result.map_err(|error| error.into_stop(self.dialect))?;
         let reads = (reads != Reads::default()).then(|| Box::new(reads));
-        Ok(Output { reads, unsimulated_rows: unsimulated_rows.round() as u64, ..output })
+        Ok(Output { reads, changed, unsimulated_rows: unsimulated_rows.round() as u64, ..output })
+    }
+
+    /// Notes a row's versions for the caller, who has its copies to write or to invalidate.
+    pub(super) fn note_change(&mut self, table: &Table, old: Option<&Row>, new: Option<&Row>) {
+        if table.watch.lists_changes {
+            let assigned = self
+                .observed
+                .assigned
+                .iter()
+                .find(|(own, _)| *own == table.id)
+                .map(|(_, own)| Rc::clone(own));
+            self.observed.changed.push(Changed {
+                table: table.id,
+                old: old.cloned(),
+                new: new.cloned(),
+                assigned: assigned.unwrap_or_default(),
+            });
+        }
     }
 
     /// Marks a row as written by this statement's transaction. If its key changes, the old one is marked as deleted.
     pub(super) fn mark(&mut self, table: &Table, old: Option<&Row>, new: Option<&Row>) -> Result<()> {
+        self.note_change(table, old, new);
         let write = self.session.write_id;
         let keyed = |row: Option<&Row>| {
             row.filter(|_| write != 0).map(|row| (mark_key(table, row), table.point_of(row)))
@@ -62,7 +85,7 @@ impl Executor<'_> {
     fn note_read(&mut self, key: Key) {
         let reads = &mut self.observed.reads;
         if reads.rows.len() < READS_MAX {
-            reads.rows.push(RowRead { key, mark: Mark::default(), shard: 0, is_at_replica: false });
+            reads.rows.push(RowRead::new(key));
         } else {
             reads.is_partial = true;
         }
@@ -92,11 +115,15 @@ impl Executor<'_> {
     }
 
     pub(super) fn note_match(&mut self, scan: &Scan) {
-        if self.is_followed(scan)
-            && self.observed.reads.is_partial
-            && self.observed.reads.rows.len() < READS_MAX
-        {
-            self.note_read(mark_key(&scan.table, &self.row(scan.source)));
+        if !self.is_followed(scan) || self.observed.reads.rows.len() == READS_MAX {
+            return;
+        }
+        let row = self.row(scan.source);
+        if self.observed.reads.is_partial {
+            self.note_read(mark_key(&scan.table, &row));
+        }
+        if let Some(read) = self.observed.reads.rows.last_mut().filter(|_| scan.table.watch.lists_reads) {
+            read.row = Some(row);
         }
     }
 
@@ -106,8 +133,12 @@ impl Executor<'_> {
         let (table, access) = (&scan.table, &scan.access);
         let index = &table.indexes[access.index];
         let Some(scale) = table.scale.as_ref().filter(|_| !access.is_unique(index)) else { return };
-        let sought =
-            Vec::from_iter(index.parts[..access.equal.len()].iter().filter_map(|part| part.column()));
+        let sought = Vec::from_iter(
+            index.parts[..access.equal.len()]
+                .iter()
+                .filter_map(|part| part.column())
+                .chain(scan.bounded_number()),
+        );
         let factor = |column: &usize| scale.values.get(*column).copied().unwrap_or(1.0);
         let to_end = scale.rows / sought.iter().map(factor).product::<f64>();
         let is_filtered = |column: &usize| {

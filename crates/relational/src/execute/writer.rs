@@ -204,6 +204,10 @@ impl Executor<'_> {
 
     pub(super) fn write(&mut self, modify: &Modify, change: &RowChange, written: &mut Written) -> Result<()> {
         let (table, is_mysql) = (&modify.table, self.dialect.is_mysql());
+        if table.watch.lists_changes && self.observed.assigned.is_none() {
+            self.observed.assigned =
+                Some((table.id, modify.assignments().iter().map(|(column, _)| *column).collect()));
+        }
         let (row, affected) = match change {
             RowChange::Insert(row) => self.insert(modify, row, written)?,
             // A cascade of this statement has deleted it.
@@ -216,7 +220,11 @@ impl Executor<'_> {
             {
                 (Row::default(), 0)
             }
-            RowChange::Update { old, new } if is_mysql && old == new => (Row::default(), 0),
+            RowChange::Update { old, new } if is_mysql && old == new => {
+                self.note_change(table, Some(old), Some(new));
+                // The drivers of applications ask for the matched rows, and the shell for the changed ones.
+                (Row::default(), self.schema.is_lenient.into())
+            }
             RowChange::Update { old, new } => {
                 self.replace(table, Some(old), Some(new), written).map(|()| (Rc::clone(new), 1))?
             }

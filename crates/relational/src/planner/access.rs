@@ -1,7 +1,7 @@
 //! Chooses the index of a scan.
 
 use crate::expr::{Comparison, Expr, Op, Source};
-use crate::plan::{Access, Scan, SortKey};
+use crate::plan::{Access, JoinKind, Plan, Scan, SortKey};
 use crate::schema::{Index, IndexPart, Serves};
 use faultline_rows::key::Order;
 use faultline_rows::value::Collation;
@@ -105,6 +105,44 @@ fn direction(scan: &Scan, access: &Access, keys: &[SortKey]) -> Option<bool> {
     })
 }
 
+impl Scan {
+    /// Returns the id that its index limits at both ends. Generated ids are consecutive, so such a range
+    /// has as many of them at any scale.
+    pub fn bounded_number(&self) -> Option<usize> {
+        let Access { index, equal, lower: Some(_), upper: Some(_), .. } = &self.access else { return None };
+        let index = &self.table.indexes[*index];
+        let part = index.parts.last().filter(|_| index.is_unique && index.parts.len() == equal.len() + 1)?;
+        part.column().filter(|_| matches!(part.value.ty, crate::types::Type::Int { .. }))
+    }
+}
+
+/// Makes a planned input give its rows in an order, if an index can. A join keeps the order of its left side, and also
+/// that of its right side if the left one has one row.
+pub fn order_by_index(plan: &mut Plan, keys: &[SortKey]) -> bool {
+    let has_one_row = |plan: &Plan| matches!(plan, Plan::Scan(scan) if scan.access.is_unique(&scan.table.indexes[scan.access.index]) && scan.access.equal.iter().all(|values| values.len() == 1));
+    match plan {
+        Plan::Scan(scan) if let (access, true) = choose(scan, keys) => {
+            scan.access = access;
+            true
+        }
+        Plan::Join(join) if join.kind != JoinKind::Full => {
+            let reads_only = |side: &Plan| {
+                keys.iter()
+                    .all(|key| key.value.sources().iter().all(|source| side.outputs().contains(source)))
+            };
+            match (
+                reads_only(&join.left),
+                reads_only(&join.right) && join.keys.is_none() && has_one_row(&join.left),
+            ) {
+                (true, _) => order_by_index(&mut join.left, keys),
+                (_, true) => order_by_index(&mut join.right, keys),
+                _ => false,
+            }
+        }
+        _ => false,
+    }
+}
+
 impl Access {
     /// Returns whether each of its ranges has at most one row.
     pub fn is_unique(&self, index: &Index) -> bool {
@@ -121,10 +159,14 @@ pub fn choose(scan: &Scan, keys: &[SortKey]) -> (Access, bool) {
         let Some(access) = access_by(scan, place, index) else { continue };
         let is_backward = direction(scan, &access, keys).filter(|_| !keys.is_empty());
         let has_range = access.lower.is_some() || access.upper.is_some();
-        let rank = (access.is_unique(index), access.equal.len(), has_range, is_backward.is_some());
+        // Of two columns in a scaled table, the one that has lost more of its values has more of them.
+        let sought = index.parts[..access.equal.len()].iter().filter_map(IndexPart::column);
+        let spread = sought.filter_map(|own| scan.table.scale.as_ref()?.values.get(own)).product::<f64>();
+        let rank = (access.is_unique(index), access.equal.len(), has_range, is_backward.is_some(), spread);
         if best.as_ref().is_none_or(|(best, _)| rank > *best) {
             best = Some((rank, Access { is_backward: is_backward == Some(true), ..access }));
         }
     }
-    best.map(|((.., is_ordered), access)| (access, is_ordered)).expect("the primary index serves every scan")
+    best.map(|((.., is_ordered, _), access)| (access, is_ordered))
+        .expect("the primary index serves every scan")
 }

@@ -72,13 +72,14 @@ impl Planner<'_> {
                 conditions_of(&input, &mut rechecked);
                 Plan::Lock { input: Box::new(self.plan(*input, Vec::new())), targets, conditions: rechecked }
             }
-            Plan::Sort { input, keys } => match self.plan(*input, Vec::new()) {
-                Plan::Scan(mut scan) if let (access, true) = access::choose(&scan, &keys) => {
-                    scan.access = access;
-                    Plan::Scan(scan)
+            Plan::Sort { input, keys } => {
+                let mut input = self.plan(*input, Vec::new());
+                if access::order_by_index(&mut input, &keys) {
+                    input
+                } else {
+                    Plan::Sort { input: Box::new(input), keys }
                 }
-                input => Plan::Sort { input: Box::new(input), keys },
-            },
+            }
             _ => {
                 plan.parts_mut()
                     .0

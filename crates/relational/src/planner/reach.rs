@@ -1,8 +1,9 @@
 //! Tells from the form of a plan's conditions which shards it needs, whatever their values are.
 
 use super::access::equal_values;
-use crate::expr::Expr;
+use crate::expr::{Comparison, Expr, Op};
 use crate::plan::{Plan, Scan};
+use crate::types::Type;
 
 /// The shards that a scan needs, the fewest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,6 +25,40 @@ pub fn given_values<'c>(scan: &Scan, conditions: &[&'c Expr], column: usize) -> 
         .filter(|values| !values.is_empty())
 }
 
+/// Returns the least and the greatest value that conditions allow for the shard key of a table on range shards.
+pub fn bounds<'c>(scan: &Scan, conditions: &[&'c Expr]) -> [Option<&'c Expr>; 2] {
+    let (mut bounds, Some(column)) =
+        ([None, None], scan.table.ranges.as_ref().and_then(|_| scan.table.shard_key().first().copied()))
+    else {
+        return [None, None];
+    };
+    let subject = scan.table.own(column).at(scan.source);
+    for condition in conditions {
+        let (comparison, collation, value) = match (&condition.op, &condition.arguments[..]) {
+            (Op::Compare(own, collation), [left, value]) if *left == subject => (*own, collation, value),
+            (Op::Compare(own, collation), [value, right]) if *right == subject => {
+                (own.mirrored(), collation, value)
+            }
+            _ => continue,
+        };
+        let is_alike = value.ty.is_text() == subject.ty.is_text()
+            && !matches!(value.ty, Type::Real | Type::Double)
+            && !matches!(subject.ty, Type::Real | Type::Double);
+        if value.sources().is_empty()
+            && is_alike
+            && (!subject.ty.is_text() || *collation == subject.ty.collation())
+        {
+            if matches!(comparison, Comparison::Greater | Comparison::AtLeast | Comparison::Equal) {
+                bounds[0] = Some(value);
+            }
+            if matches!(comparison, Comparison::Less | Comparison::AtMost | Comparison::Equal) {
+                bounds[1] = Some(value);
+            }
+        }
+    }
+    bounds
+}
+
 pub fn reach(scan: &Scan, conditions: &[&Expr]) -> Reach {
     let count = |column: usize| given_values(scan, conditions, column).map(<[_]>::len);
     let counts: Option<Vec<usize>> = scan.table.shard_key().into_iter().map(count).collect();
@@ -31,6 +66,7 @@ pub fn reach(scan: &Scan, conditions: &[&Expr]) -> Reach {
         Some(None) => Reach::Reference,
         Some(Some(1)) => Reach::One,
         Some(_) => Reach::Some,
+        None if bounds(scan, conditions).iter().any(Option::is_some) => Reach::Some,
         None => {
             let usable = scan.table.indexes.iter().enumerate().filter(|(_, index)| {
                 let has_all_rows = || {

@@ -2,17 +2,19 @@
 
 use super::Planner;
 use super::access::equal_values;
+use super::reach::bounds;
 use crate::expr::{Comparison, Expr, Op, Sources};
 use crate::plan::{Aggregation, Plan, Scan, Total};
-use crate::schema::point;
+use crate::schema::Ranges;
 use faultline_rows::value::Value;
 use std::collections::BTreeSet;
+use std::rc::Rc;
 
 /// Where the rows of a plan come from, if the shards' results together are its result.
 #[derive(Clone, Default)]
 pub struct Placed {
     /// The shard keys that place its rows.
-    keys: Vec<Vec<Expr>>,
+    keys: Vec<(Vec<Expr>, Option<Rc<Ranges>>)>,
     /// `None` if any one shard can compute all rows.
     pub shards: Option<BTreeSet<usize>>,
 }
@@ -36,8 +38,12 @@ impl Placed {
             };
             one.ty.collation() == other.ty.collation() && conditions.iter().any(equates)
         };
-        let has_equal_key = |key: &Vec<Expr>| {
-            other.keys.iter().any(|own| own.len() == key.len() && key.iter().zip(own).all(are_equal))
+        let has_equal_key = |(key, ranges): &(Vec<Expr>, Option<Rc<Ranges>>)| {
+            let alike = other
+                .keys
+                .iter()
+                .filter(|(_, own)| own.as_ref().map(Rc::as_ptr) == ranges.as_ref().map(Rc::as_ptr));
+            alike.into_iter().any(|(own, _)| own.len() == key.len() && key.iter().zip(own).all(are_equal))
         };
         self.shards.is_none()
             || other.shards.is_none()
@@ -80,7 +86,8 @@ impl Planner<'_> {
                     .then_some(left)
             }
             Plan::Aggregate { input, groups, .. } => {
-                let is_grouped_by = |key: &Vec<Expr>| key.iter().all(|column| groups.contains(column));
+                let is_grouped_by =
+                    |(key, _): &(Vec<Expr>, _)| key.iter().all(|column| groups.contains(column));
                 self.placed(input, &[])
                     .filter(|own| own.is_on_one_shard() || own.keys.iter().any(is_grouped_by))
             }
@@ -117,13 +124,22 @@ impl Planner<'_> {
                         .collect()
                 });
         }
-        let shard_of = |values: &Vec<Value>| {
-            let point = point(values.iter().zip(key.iter().map(|column| column.ty.collation())));
+        let columns = scan.table.shard_key();
+        let shard_of = |values: &[Value]| {
+            let point = scan.table.point(&columns, values.iter());
             ranges.partition_point(|range| *range.end() < point)
         };
         let shards = combinations
-            .map_or_else(|| (0..ranges.len()).collect(), |all| all.iter().map(shard_of).collect());
-        Placed { keys: vec![key], shards: Some(shards) }
+            .map(|all| all.iter().map(|values| shard_of(values)).collect())
+            .unwrap_or_else(|| {
+                let bound = |own: Option<&Expr>| {
+                    Some(shard_of(&[crate::execute::constant(own?, self.dialect).ok()?]))
+                };
+                let [first, last] = bounds(scan, conditions).map(bound);
+                let first = first.unwrap_or(0);
+                (first..=last.unwrap_or(ranges.len() - 1).max(first)).collect()
+            });
+        Placed { keys: vec![(key, scan.table.ranges.clone())], shards: Some(shards) }
     }
 
     /// Sorts the inputs of an inner join into groups that shards can join alone.

@@ -4,10 +4,11 @@ use faultline_check::import::Format;
 use faultline_check::linearizability::Object;
 use faultline_check::linearizability::search::Limits;
 use faultline_report::history_check::HistoryCheck;
-use faultline_rows::database::Source;
 use faultline_rows::splitter::Syntax;
 use faultline_scenario as scenario;
 use faultline_session::link::ShareLink;
+use faultline_tables::database::{Detail, Source, StoreSource, even_shards};
+use faultline_tables::schema::Store;
 use std::path::Path;
 
 #[test]
@@ -33,11 +34,11 @@ fn everything_in_the_corpus_can_be_read_or_is_refused() {
                 Some("sql") => {
                     let (tables, statements) = text.split_once("\n----\n").unwrap_or((&text, &text));
                     let requests = vec![(String::new(), vec![statements.to_string()])];
-                    drop(scenario::database::open_source(&Source {
-                        is_detailed: false,
-                        syntax: Syntax::MySql,
-                        tables: tables.to_string(),
+                    let store = StoreSource::alone(Store::HashShards, Syntax::MySql, tables, even_shards(3));
+                    drop(faultline_query::open(&Source {
+                        stores: vec![store],
                         requests,
+                        detail: Detail::Least,
                     }));
                 }
                 other => panic!("nothing reads {other:?}"),

@@ -1,13 +1,17 @@
 //! The rows with which tables begin: generated ones, and those of dumps.
 
-use faultline_rows::database::{Database, Source};
 use faultline_rows::splitter::Syntax;
-use faultline_scenario::database::open_source;
+use faultline_tables::database::{Database, Detail, Source, SourceError, StoreSource, even_shards};
+use faultline_tables::schema::Store;
 use std::rc::Rc;
 
+fn try_open(syntax: Syntax, tables: &str) -> Result<Rc<dyn Database>, SourceError> {
+    let store = StoreSource::alone(Store::HashShards, syntax, tables, even_shards(1));
+    faultline_query::open(&Source { stores: vec![store], requests: Vec::new(), detail: Detail::Run })
+}
+
 fn open(syntax: Syntax, tables: &str) -> Rc<dyn Database> {
-    open_source(&Source { is_detailed: false, syntax, tables: tables.to_string(), requests: Vec::new() })
-        .unwrap()
+    try_open(syntax, tables).unwrap()
 }
 
 fn answer(database: &dyn Database, query: &str) -> String {
@@ -66,7 +70,7 @@ fn a_size_is_a_whole_clause_of_its_comment() {
             format!("{comment}\nCREATE TABLE t (id INT)"),
             format!("CREATE TABLE t (id INT); {comment}\rCREATE TABLE u (id INT)"),
         ] {
-            assert_eq!(open(Syntax::MySql, &text).tables()[0].rows, rows, "{text}");
+            assert_eq!(open(Syntax::MySql, &text).schema().tables[0].rows, rows, "{text}");
         }
     }
 }
@@ -120,13 +124,7 @@ fn an_error_in_the_tables_names_its_line() {
         ("CREAT TABLE t (id INT)", 1, "syntax error"),
         ("CREATE TABLE t (id INT); -- 1.5 rows", 1, "is no size"),
     ] {
-        let error = open_source(&Source {
-            is_detailed: false,
-            syntax: Syntax::MySql,
-            tables: tables.to_string(),
-            requests: Vec::new(),
-        })
-        .unwrap_err();
+        let error = try_open(Syntax::MySql, tables).unwrap_err();
         assert!(error.line == line && error.message.contains(cause), "{tables}: {error:?}");
     }
 }

@@ -40,7 +40,7 @@ impl RingNode {
             return false;
         }
         ctx.disk_append(RingRecord { key, content: Content::Hint { owner, row: row.clone() } });
-        report_stored(key, row, ctx);
+        report_stored(key, row, &self.settings.keys, ctx);
         self.arm_handoff(ctx);
         true
     }

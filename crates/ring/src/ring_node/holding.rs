@@ -5,23 +5,25 @@ use crate::commit_log::RingDisk;
 use crate::message::{RingHost, RingMessage};
 use crate::row::Row;
 use crate::settings::Versions;
+use faultline_cells::marks::place;
 use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::process::LOCAL_EPOCH_NS;
 use faultline_engine::{Context, NodeId};
+use faultline_rows::store::Mark;
 use faultline_workload::holding::{
     Carrier, Custody, Held, Holder, Holding, Inspection, Medium, StorageState, Value, Version, Visit,
     visit_writes,
 };
+use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{Cell, KeyId, Versioned};
 use faultline_workload::steps::Steps;
 
 /// Passes the writes that a row holds to a visitor: a register's value, all siblings, or each writer's share
 /// of a counter.
-pub(super) fn visit_row(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
+fn visit_values(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
     let mut show = |content: Versioned| visit(Held::new(key, content, custody));
     match row {
         _ if row.is_empty() => {}
-        // The ledger follows one value for each key, and so does not follow cells.
         Row::Cells(_) => {}
         Row::Register(cell) => show(cell.content),
         Row::Siblings(siblings) => siblings.versions().iter().for_each(|sibling| show(sibling.cell.content)),
@@ -35,7 +37,12 @@ pub(super) fn visit_row(key: KeyId, row: &Row, custody: Custody, visit: Visit) {
 
 /// Reports a stored row's writes to the ledger, which tracks where each write is held. Counter increments are
 /// reported elsewhere, once, when they are applied.
-pub(super) fn report_stored<P: RingHost>(key: KeyId, row: &Row, ctx: &mut Context<P>) {
+pub(super) fn report_stored<P: RingHost>(key: KeyId, row: &Row, keys: &KeySpace, ctx: &mut Context<P>) {
+    visit_marks(row, keys, &mut |key, mark| {
+        let write =
+            Write { key, id: mark.write, effect: if mark.is_delete { Effect::Delete } else { Effect::Set } };
+        ctx.report(Report::Stored { shard: 0, write, version: mark.version });
+    });
     let mut report = |cell: &Cell| {
         let effect = if cell.is_tombstone() { Effect::Delete } else { Effect::Set };
         let write = Write { key, id: cell.content.value, effect };
@@ -48,15 +55,45 @@ pub(super) fn report_stored<P: RingHost>(key: KeyId, row: &Row, ctx: &mut Contex
     }
 }
 
+/// Visits the followed writes among a row's cells, each with the key by which observers know its place.
+#[inline]
+fn visit_marks(row: &Row, keys: &KeySpace, visit: &mut dyn FnMut(KeyId, Mark)) {
+    if let (Row::Cells(cells), Some(ids)) = (row, keys.row_ids()) {
+        cells.visit_marks(&|table| ids.database.followed(table), &mut |key, mark| {
+            ids.id(&key, None).into_iter().for_each(|id| visit(id, mark))
+        });
+    }
+}
+
 impl RingNode {
+    /// Passes the writes that a row holds to a visitor, including those among its cells.
+    pub(super) fn visit_row(&self, key: KeyId, row: &Row, custody: Custody, visit: Visit) {
+        visit_values(key, row, custody, visit);
+        self.visit_cells(row, custody, visit);
+    }
+
+    fn visit_cells(&self, row: &Row, custody: Custody, visit: Visit) {
+        visit_marks(row, &self.settings.keys, &mut |key, mark| {
+            visit(Held::new(key, Versioned::of_mark(mark), custody))
+        });
+    }
+
+    /// Returns the last write to a followed column of a table's row, given the row of its token range.
+    fn mark_in(&self, stored: Row, key: KeyId) -> Option<Versioned> {
+        let row_key = self.settings.keys.row_ids()?.mark(key)?.marked().0;
+        Some(Versioned::of_mark(stored.into_cells()?.mark(&place(&row_key)?)?))
+    }
+
     /// Passes the row in a replica's read reply to a visitor, as data held by this coordinator, because read
     /// repair can write it back.
     pub fn visit_answer(&self, message: &RingMessage, visit: Visit) {
         if let RingMessage::ReadReply { ticket, row, is_digest: false } = message
             && let Some(read) = self.pending.get(*ticket)
         {
-            visit_row(read.key, row, Custody::Replicating, visit);
+            self.visit_row(read.key, row, Custody::Replicating, visit);
         }
+        // A message cannot name the rows among its cells by itself.
+        message.visit_rows(&mut |_, row| self.visit_cells(row, Custody::Replicating, visit));
     }
 }
 
@@ -64,13 +101,23 @@ impl Holder for RingNode {
     type Disk = RingDisk;
 
     fn row(&self, medium: Medium<RingDisk>, key: KeyId, visit: Visit) {
+        let stored = self.settings.keys.stored_key(key);
         let (row, acceptors) = match medium {
-            Medium::Memory => (RingNode::row(self, key), &self.acceptors),
-            Medium::Disk(disk) => (disk.row(key, &self.settings.keys), &disk.acceptors),
+            Medium::Memory => (RingNode::row(self, stored), &self.acceptors),
+            Medium::Disk(disk) => (disk.row(stored, &self.settings.keys), &disk.acceptors),
         };
-        visit_row(key, &row, Custody::Table, visit);
+        if stored != key {
+            let proposed = self.mark_in(self.proposed_cells(medium, stored), key);
+            let own = self.mark_in(row, key);
+            own.into_iter().for_each(|content| visit(Held::new(key, content, Custody::Table)));
+            let proposed = proposed.filter(|content| content.is_newer_than(&own.unwrap_or_default()));
+            return proposed
+                .into_iter()
+                .for_each(|content| visit(Held::new(key, content, Custody::Unapplied)));
+        }
+        visit_values(key, &row, Custody::Table, visit);
         if let Some(acceptor) = acceptors.get(key).filter(|acceptor| row.lacks(&acceptor.accepted)) {
-            visit_row(key, &acceptor.accepted, Custody::Unapplied, visit);
+            visit_values(key, &acceptor.accepted, Custody::Unapplied, visit);
         }
     }
 
@@ -81,7 +128,7 @@ impl Holder for RingNode {
                 visit_writes(self.transactions.iter().map(|open| &open.request), Custody::InTransit, visit);
                 // An in-flight write can still become a hint, and a read's result can become a read repair.
                 for open in self.pending.iter() {
-                    visit_row(open.key, &open.row, Custody::Replicating, visit);
+                    self.visit_row(open.key, &open.row, Custody::Replicating, visit);
                 }
                 self.visit_stalled_writes(visit);
                 Some(&self.hints)
@@ -92,8 +139,9 @@ impl Holder for RingNode {
             }
         };
         for (key, row) in hints.into_iter().flat_map(|hints| hints.all()) {
-            visit_row(key, row, Custody::Unapplied, visit);
+            self.visit_row(key, row, Custody::Unapplied, visit);
         }
+        self.cell_batches(medium).for_each(|batch| self.visit_cells(&batch, Custody::Buffered, visit));
     }
 
     fn placement(&self) -> Option<u32> {
@@ -101,12 +149,12 @@ impl Holder for RingNode {
     }
 
     fn replicas(&self, key: KeyId, visit: &mut dyn FnMut(NodeId)) {
-        let replicas = self.view.writers(self.settings.keys.token(key));
+        let replicas = self.view.writers(self.settings.keys.token(self.settings.keys.stored_key(key)));
         replicas.iter().for_each(|place| visit(self.settings.nodes[usize::from(*place)]));
     }
 
     fn is_read(&self, key: KeyId, replica: NodeId) -> bool {
-        let readers = self.view.readers(self.settings.keys.token(key));
+        let readers = self.view.readers(self.settings.keys.token(self.settings.keys.stored_key(key)));
         readers.iter().any(|place| self.settings.nodes[usize::from(*place)] == replica)
     }
 
@@ -121,22 +169,35 @@ impl Holder for RingNode {
     }
 
     fn visible(&self, key: KeyId) -> Option<Versioned> {
-        Some(self.cell(key).content)
+        let stored = self.settings.keys.stored_key(key);
+        Some(if stored == key {
+            self.cell(key).content
+        } else {
+            self.mark_in(RingNode::row(self, stored), key).unwrap_or_default()
+        })
+    }
+}
+
+impl RingMessage {
+    /// Visits the rows that the message brings to a replica.
+    fn visit_rows(&self, visit: &mut dyn FnMut(KeyId, &Row)) {
+        match self {
+            RingMessage::Write { key, row, .. }
+            | RingMessage::Repair { key, row, .. }
+            | RingMessage::Propose { key, row, .. }
+            | RingMessage::Hint { key, row } => visit(*key, row),
+            RingMessage::RepairSlice { rows, .. }
+            | RingMessage::Sync { rows, .. }
+            | RingMessage::StreamChunk { rows, .. } => rows.iter().for_each(|(key, row)| visit(*key, row)),
+            _ => {}
+        }
     }
 }
 
 impl Carrier for RingMessage {
     fn carried(&self, visit: Visit) {
+        self.visit_rows(&mut |key, row| visit_values(key, row, Custody::Replicating, visit));
         match self {
-            RingMessage::Write { key, row, .. }
-            | RingMessage::Repair { key, row, .. }
-            | RingMessage::Propose { key, row, .. }
-            | RingMessage::Hint { key, row } => visit_row(*key, row, Custody::Replicating, visit),
-            RingMessage::RepairSlice { rows, .. }
-            | RingMessage::Sync { rows, .. }
-            | RingMessage::StreamChunk { rows, .. } => {
-                rows.iter().for_each(|(key, row)| visit_row(*key, row, Custody::Replicating, visit));
-            }
             RingMessage::Forward { request, .. } => visit_writes([request], Custody::InTransit, visit),
             RingMessage::StoreBatch { batch } => visit_writes(batch.writes(), Custody::InTransit, visit),
             // Answers to reads name no row: see `RingNode::visit_answer`.

@@ -301,7 +301,7 @@ impl RingNode {
         };
         let id = transaction.request.id;
         // A chosen value can be read and built upon although no replica has committed it.
-        report_stored(transaction.request.key, &Row::Register(cell), ctx);
+        report_stored(transaction.request.key, &Row::Register(cell), &self.settings.keys, ctx);
         let mut response = Response::ok(id, cell.content, cell.bytes);
         if transaction.request.is_write() {
             response = Response { result: cell.content, ..Response::failed(id, Cause::ConditionFailed) };

@@ -78,7 +78,6 @@ mod holding;
 mod light_transaction;
 mod membership;
 mod outdated;
-mod query;
 mod reads;
 mod repair_job;
 mod replica;
@@ -287,6 +286,8 @@ impl RingNode {
     pub fn on_start<P: RingHost>(&mut self, disk: &RingDisk, ctx: &mut Context<P>) {
         self.pending.restarted(ctx.incarnation());
         self.transactions.restarted(ctx.incarnation());
+        let loaded = self.with_initial_cells(disk, ctx);
+        let disk = loaded.as_ref().unwrap_or(disk);
         self.rows = disk.rows.clone();
         self.storage = Storage::new(&self.settings, disk.log.as_ref());
         self.hints = disk.hints.clone().unwrap_or_default();

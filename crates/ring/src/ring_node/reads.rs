@@ -8,6 +8,7 @@
 
 use super::RingNode;
 use super::coordinator::{Coordinated, Subrequest, bits, data_centres};
+use super::statements::CellRequest;
 use crate::event::RingEvent;
 use crate::message::RingHost;
 use crate::row::Row;
@@ -97,6 +98,18 @@ impl RingNode {
         if self.settings.digest_reads && !read.asks_again && (behind != 0 || read.is_digest) {
             self.ask_again(ticket, ctx);
             return;
+        }
+        // Cassandra's protection against short reads and against filtering at replicas.
+        if behind != 0
+            && let Some(cells) = read.cells()
+            && let Some(selection) = &cells.selection
+            && selection
+                .filter()
+                .is_some_and(|filter| !filter.suffices(&read.row.clone().into_cells().unwrap_or_default()))
+        {
+            let again = CellRequest { selection: Some(selection.clone().unfiltered()), ..cells.clone() };
+            self.pending.remove(ticket);
+            return self.restart_cell_read(again, ctx);
         }
         if mode == ReadRepair::Blocking && behind != 0 {
             read.repairing = behind;

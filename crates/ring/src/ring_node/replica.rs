@@ -72,7 +72,7 @@ impl RingNode {
         }
         let Some(storage) = &mut self.storage else {
             self.rows.entry(key).merge(row);
-            report_stored(key, row, ctx);
+            report_stored(key, row, &self.settings.keys, ctx);
             ctx.disk_append(RingRecord { key, content: Content::Row(row.clone()) });
             if let Row::Cells(_) = row {
                 self.cells_stored(key, ctx);
@@ -83,7 +83,7 @@ impl RingNode {
             return false;
         }
         storage.store.merge(key, row);
-        report_stored(key, row, ctx);
+        report_stored(key, row, &self.settings.keys, ctx);
         let generation = storage.store.generation();
         ctx.disk_append(RingRecord { key, content: Content::Logged { generation, row: row.clone() } });
         if storage.store.is_full() {

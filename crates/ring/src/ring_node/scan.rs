@@ -12,11 +12,10 @@
 //! ```
 //!
 //! Simplified: the caller knows which partitions a range covers, as with time buckets, and there is no
-//! paging. [Queries on declared tables](super::query) also read by token and by secondary index.
+//! paging.
 
 use super::RingNode;
 use super::coordinator::Subrequest;
-use super::query::OpenQuery;
 use super::storage::AskedRows;
 use crate::message::RingHost;
 use crate::row::Row;
@@ -59,8 +58,6 @@ pub(super) struct Part {
     scan: u64,
     summed: Summed,
     rows: Vec<SelectedRow>,
-    /// The rows that were ever written, also the deleted ones. Only the query of a statement needs them.
-    written: Vec<(KeyId, Versioned)>,
 }
 
 /// A range scan that waits for the reads of the partitions that it covers.
@@ -73,7 +70,6 @@ pub(super) struct Scan {
     summed: Summed,
     /// The rows gathered so far, or `None` if the caller wants only a summary.
     rows: Option<Vec<SelectedRow>>,
-    query: Option<Box<OpenQuery>>,
 }
 
 impl SliceRead {
@@ -100,7 +96,7 @@ impl SliceRead {
             Some((_, rows)) => rows[at].lacks(row),
             None => !row.is_empty(),
         };
-        let keys = self.slice.listed(&self.settings.keys);
+        let keys = self.slice.keys(&self.settings.keys);
         let keys = keys.iter().zip(&self.rows).enumerate();
         Rc::new(
             keys.filter(|(at, (_, row))| lacks(*at, row))
@@ -115,7 +111,7 @@ impl SliceRead {
 
     /// Returns the slice's live rows.
     fn selected(&self) -> Vec<SelectedRow> {
-        let keys = self.slice.listed(&self.settings.keys);
+        let keys = self.slice.keys(&self.settings.keys);
         let selected = self.there().map(|(at, row)| {
             let value = match row {
                 Row::Counter(counter) => Tally::new(0, counter.value().max(0) as u64, 0).0,
@@ -128,17 +124,10 @@ impl SliceRead {
 
     /// Returns the slice's contribution to its scan.
     pub fn part(&self) -> Part {
-        let mut written = Vec::new();
-        if self.settings.keys.catalog().is_some() && self.rows.iter().any(|row| !row.is_empty()) {
-            let keys = self.slice.listed(&self.settings.keys);
-            let rows = keys.iter().zip(&self.rows).filter(|(_, row)| !row.is_empty());
-            written.extend(rows.map(|(key, row)| (*key, row.shown().content)));
-        }
         Part {
             scan: self.scan,
             summed: self.summed(),
             rows: if self.selects { self.selected() } else { Vec::new() },
-            written,
         }
     }
 
@@ -157,41 +146,18 @@ impl RingNode {
     /// Starts a range scan by reading the requested rows from each partition that it covers.
     pub(super) fn on_scan<P: RingHost>(&mut self, client: NodeId, request: &Request, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
-        if self.begin_query(client, request, true, ctx) {
-            return;
-        }
         let (first, last) = (settings.keys.rank(request.key), settings.keys.rank(request.end));
         let slices = match request.kind {
             // A group is a partition, however many rows it has.
             OperationKind::Select => vec![Slice { first, rows: request.rows }],
             _ => Slice::of_range(first, last.max(first), settings.rows_per_partition),
         };
-        let slices = slices.into_iter().map(|slice| (slice.keys(&settings.keys)[0], slice)).collect();
-        self.read_slices(client, request, slices, None, ctx);
-    }
-
-    /// Reads slices in parallel, each from the replicas of the key that comes with it.
-    pub(super) fn read_slices<P: RingHost>(
-        &mut self,
-        client: NodeId,
-        request: &Request,
-        slices: Vec<(KeyId, Slice)>,
-        query: Option<Box<OpenQuery>>,
-        ctx: &mut Context<P>,
-    ) {
         self.scans_begun += 1;
-        let (scan, left, selects) =
-            (self.scans_begun, slices.len() as u32, request.kind.is_select() && query.is_none());
+        let (scan, left, selects) = (self.scans_begun, slices.len() as u32, request.kind.is_select());
         let rows = selects.then(Vec::new);
-        self.scans.entry(scan, || Scan {
-            client,
-            id: request.id,
-            left,
-            summed: Summed::default(),
-            rows,
-            query,
-        });
-        for (key, slice) in slices {
+        self.scans.entry(scan, || Scan { client, id: request.id, left, summed: Summed::default(), rows });
+        for slice in slices {
+            let key = slice.keys(&settings.keys)[0];
             let rows = vec![Row::default(); usize::from(slice.rows)];
             let read = SliceRead {
                 scan,
@@ -215,15 +181,9 @@ impl RingNode {
 
     /// Adds one partition's rows to a scan's result, and answers the client after the last partition.
     pub(super) fn slice_done<P: RingHost>(&mut self, part: Part, ctx: &mut Context<P>) {
-        let Part { scan, summed: part, rows: selected, written } = part;
-        let Some(Scan { client, id, left, summed, rows, query }) = self.scans.get_mut(scan) else { return };
+        let Part { scan, summed: part, rows: selected } = part;
+        let Some(Scan { client, id, left, summed, rows }) = self.scans.get_mut(scan) else { return };
         *left -= 1;
-        query.iter_mut().for_each(|query| query.written.extend_from_slice(&written));
-        if let Some(query) = query.take_if(|_| *left == 0) {
-            let client = *client;
-            self.scans.remove(scan);
-            return self.finish_query(client, *query, ctx);
-        }
         if let Some(rows) = rows {
             rows.extend(selected);
         }

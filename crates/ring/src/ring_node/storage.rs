@@ -19,7 +19,6 @@
 //! repair that arrives during a write stall is dropped, and comes again later.
 
 use super::RingNode;
-use super::holding::visit_row;
 use super::replica::is_past_grace;
 use super::statements::purged;
 use crate::commit_log::{Content, RingRecord};
@@ -152,7 +151,7 @@ impl RingNode {
 
     pub(super) fn visit_stalled_writes(&self, visit: Visit) {
         for write in self.storage.iter().flat_map(|storage| &storage.stalled) {
-            visit_row(write.key, &write.row, Custody::Replicating, visit);
+            self.visit_row(write.key, &write.row, Custody::Replicating, visit);
         }
     }
 
@@ -347,7 +346,7 @@ impl RingNode {
             AskedRows::Row(key) | AskedRows::Cells(key, _) => {
                 Slice { first: self.settings.keys.rank(key), rows: 1 }
             }
-            AskedRows::Slice(slice) => slice.on_disk(&self.settings.keys),
+            AskedRows::Slice(slice) => slice,
         };
         let reading = storage.store.plan_read(slice);
         if reading.tables == 0 {
@@ -420,7 +419,7 @@ impl RingNode {
                     RingMessage::ReadReply { ticket, row: Row::of_cells(self.select(&selection)), is_digest }
                 }
                 AskedRows::Slice(slice) => {
-                    let keys = slice.listed(&self.settings.keys);
+                    let keys = slice.keys(&self.settings.keys);
                     let rows: Vec<Row> = keys.iter().map(|key| self.row_to_show(*key)).collect();
                     let stamp = stamp(&rows);
                     RingMessage::Slice { ticket, rows: (!is_digest).then(|| Rc::new(rows)), stamp }

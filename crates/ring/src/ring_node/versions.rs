@@ -153,7 +153,7 @@ impl RingNode {
         let row = Row::Siblings(Rc::new(siblings));
         if is_replica {
             self.merge_in_memory(request.key, &row);
-            report_stored(request.key, &row, ctx);
+            report_stored(request.key, &row, &self.settings.keys, ctx);
         }
         Ok((row, cell.content))
     }

@@ -8,7 +8,6 @@ pub mod statement;
 
 use super::ScenarioError;
 use super::schema::{RequestSection, WorkloadSection};
-use faultline_query::QueryError;
 use faultline_setting::shortened;
 use faultline_texts_core::text;
 use faultline_workload::data::Kinds;
@@ -93,12 +92,6 @@ pub fn act_of(statement: &str) -> Option<Act> {
         "select" | "with" => Some(Act::Read),
         _ => None,
     }
-}
-
-/// Converts an error in a statement. It names the line only if the statement has several.
-pub(crate) fn statement_error(path: String, text: &str, error: &QueryError) -> ScenarioError {
-    let problem = if text.trim().contains('\n') { error.to_string() } else { error.message.clone() };
-    ScenarioError::wrong(path, text!("refusal.statement", problem = problem.trim_end_matches(['.', '。'])))
 }
 
 /// Returns one step for each statement of a request, and each kind of data that it names as a table. A statement that

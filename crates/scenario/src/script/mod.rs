@@ -18,7 +18,6 @@ use serde_json::{Value, json};
 
 pub const STEPS_MAX: usize = 500;
 pub const KEYS_MAX: usize = 200;
-pub(crate) const STATEMENTS_MAX: usize = 100;
 pub const CLIENTS_MAX: usize = 16;
 /// The maximum total of all waits in a script: one simulated hour.
 pub const WAIT_MS_MAX: f64 = 3_600_000.0;

@@ -7,7 +7,6 @@
 
 mod aggregation;
 mod clusters;
-mod database;
 mod design;
 mod events;
 mod faults;

@@ -1,7 +1,6 @@
 //! Checks a script against the designs that it runs on.
 
 use super::{Checked, faults, rings};
-use crate::database::{Contents, contents};
 use crate::design::{Content, Design};
 use crate::error::ScenarioError;
 use crate::kind::Kind;
@@ -9,8 +8,8 @@ use crate::limits::{DURATION_MS_MAX, SENTENCE_CHARS_MAX};
 use crate::names::{NodeRole, seats};
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::{
-    Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STATEMENTS_MAX, STEPS_MAX, Script, Step,
-    Verb, WAIT_MS_MAX,
+    Action, CLIENTS_MAX, KEYS_MAX, Label, Lifted, Messages, Request, STEPS_MAX, Script, Step, Verb,
+    WAIT_MS_MAX,
 };
 use crate::violation;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
@@ -45,15 +44,8 @@ pub(super) fn check(scenario: &Scenario, script: &Script) -> Checked {
 
 fn limits(scenario: &Scenario, script: &Script) -> Checked {
     let faults = script.steps.iter().filter(|step| matches!(step.action, Action::Do { .. })).count();
-    let statements = script.statements().count();
-    let statements_max = if statements > STATEMENTS_MAX && contents(scenario) == Contents::Rows {
-        STEPS_MAX
-    } else {
-        STATEMENTS_MAX
-    };
     for (what, count, most) in [
         (text!("refusal.counted.steps"), script.steps.len(), STEPS_MAX),
-        (text!("refusal.counted.statements"), statements, statements_max),
         (text!("refusal.rows"), script.rows.len(), KEYS_MAX),
         (text!("refusal.counted.keys"), script.all_keys().len(), KEYS_MAX),
         (text!("refusal.counted.clients"), script.all_clients().len(), CLIENTS_MAX),

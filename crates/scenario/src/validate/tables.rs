@@ -1,94 +1,37 @@
-//! Validates a design's tables, its statements, and that its parts can run them.
+//! Validates a design's tables, its statements and the rules about them, and that its parts can run the statements.
 
 use super::requests::first_services;
 use super::{Checked, part_path};
 use crate::ScenarioError;
-use crate::database::{Contents, contents, needs_rows, store_with_tables};
+use crate::database::{has_tables, open};
 use crate::design::{Content, Design};
 use crate::kind::Kind;
 use crate::promise::Promise;
-use crate::requests::statement_error;
 use crate::schema::{Scenario, VersionsMode};
 use crate::script::Script;
-use crate::tables::{
-    StoreTables, TABLES_CHARS_MAX, declared, kind_of, needs_proxy, scripted_statements, statements_of,
-    stores_of,
-};
-use faultline_query::{QueryError, plan_request};
+use crate::tables::{StoreTables, TABLES_CHARS_MAX, statements_of, stores_of};
 use faultline_setting::{entries, shortened};
-use faultline_tables::data::{Data, Scale};
-use faultline_tables::plan::{Change, Plan};
+use faultline_tables::database::{Database, Place, SourceError};
+use faultline_tables::request::{Step, is_one_call};
+use faultline_tables::schema::Table;
 use faultline_texts_core::text;
 
-/// Maximum number of tables and global indexes that a design's statements use. Each has its own keys in a run.
-const SEGMENTS_MAX: usize = 48;
-
 pub(super) fn check(scenario: &Scenario) -> Checked {
-    let designs = Vec::from_iter(scenario.clusters.iter().map(Design::of));
-    for (cluster, design) in designs.iter().enumerate() {
-        for store in &stores_of(design) {
-            let path = part_path(cluster, design, store.part);
-            if let Some(found) =
-                entries(0, TABLES_CHARS_MAX, "characters").violation(store.tables.chars().count())
-            {
-                return Err(ScenarioError::wrong(path + ".tables", crate::violation::describe(&found)));
-            }
-            let requests = &scenario.workload.requests;
-            if let Some(name) = store.statements.keys().find(|name| !requests.contains_key(*name)) {
-                return Err(ScenarioError::unknown(
-                    path + ".statements",
-                    "request",
-                    name,
-                    requests.keys().cloned().collect(),
-                ));
-            }
-        }
-    }
-    let has_rule = scenario.checks.promised().any(|promise| matches!(promise, Promise::NoRows { .. }));
-    match contents(scenario) {
-        Contents::Rows => {
-            designs
-                .iter()
-                .enumerate()
-                .try_for_each(|(cluster, design)| super::database::check(scenario, cluster, design))?;
-            check_sizes(scenario, &|design| store_with_tables(design).is_none())
-        }
-        Contents::Sizes(why) if needs_rows(scenario, &designs) => Err(ScenarioError::wrong(
-            if has_rule { "checks.promises" } else { "clusters" },
-            text!("refusal.needs-rows", why),
-        )),
-        Contents::NoTables if has_rule => {
-            Err(ScenarioError::wrong("checks.promises", text!("refusal.rule-without-tables")))
-        }
-        _ => check_sizes(scenario, &|_| true),
-    }
-}
-
-fn check_sizes(scenario: &Scenario, is_checked: &dyn Fn(&Design) -> bool) -> Checked {
-    for (cluster, design) in
-        scenario.clusters.iter().map(Design::of).enumerate().filter(|(_, design)| is_checked(design))
+    if !has_tables(scenario)
+        && scenario.checks.promised().any(|promise| matches!(promise, Promise::NoRows { .. }))
     {
-        let stores = stores_of(&design);
-        let schema = declared(&stores).map(|declared| declared.schema);
-        let in_tables = |(part, error): (usize, QueryError)| {
-            ScenarioError::wrong(
-                part_path(cluster, &design, part) + ".tables",
-                text!("refusal.tables", problem = error.to_string().trim_end_matches(['.', '。'])),
-            )
-        };
-        // Whether a statement can be planned does not depend on the scale, so the smallest one will do.
-        let data = Data::new(schema.map_err(in_tables)?, Scale(u64::MAX));
-        Checker { scenario, cluster, design: &design, stores: &stores, data: &data }.check()?;
+        return Err(ScenarioError::wrong("checks.promises", text!("refusal.rule-without-tables")));
     }
-    Ok(())
+    scenario.clusters.iter().map(Design::of).enumerate().try_for_each(|(cluster, design)| {
+        Checker { scenario, cluster, design: &design, stores: stores_of(&design) }.check()
+    })
 }
 
 struct Checker<'a> {
     scenario: &'a Scenario,
     cluster: usize,
     design: &'a Design,
-    stores: &'a [StoreTables],
-    data: &'a Data,
+    stores: Vec<StoreTables>,
 }
 
 impl Checker<'_> {
@@ -101,64 +44,84 @@ impl Checker<'_> {
     }
 
     fn check(&self) -> Checked {
-        let (requests, tables) = (&self.scenario.workload.requests, &self.data.schema.tables);
-        let mut is_used = vec![false; tables.len()];
-        for (name, request) in requests {
-            let texts = statements_of(self.stores, name, request);
-            let in_statement = |(place, mut error): (usize, QueryError)| {
-                let statement = &texts[place];
-                let path = match statement.part {
-                    Some(part) => format!("{}.statements.{name}[{}]", self.path(part), statement.index),
-                    None => format!("workload.requests.{name}.steps[{}]", statement.index),
-                };
-                self.name_design(&mut error, statement.part.is_none());
-                statement_error(path, &statement.text, &error)
-            };
-            if !texts.is_empty() {
-                self.check_plan(name, &plan_request(self.data, &texts).map_err(in_statement)?, &mut is_used)?;
-            }
-        }
-        for (step, text) in self.scenario.script.iter().flat_map(Script::statements) {
-            let in_step = |(_, mut error): (usize, QueryError)| {
-                self.name_design(&mut error, true);
-                statement_error(format!("script.steps[{step}]"), text, &error)
-            };
-            let plan =
-                plan_request(self.data, &scripted_statements(self.stores, &self.scenario.workload, text));
-            self.check_plan(&format!("“{}”", shortened(text)), &plan.map_err(in_step)?, &mut is_used)?;
-        }
-        let used = || tables.iter().zip(&is_used).filter(|(_, is_used)| **is_used).map(|(table, _)| table);
-        let segments: usize =
-            used().map(|table| 1 + table.indexes.iter().filter(|index| index.is_global).count()).sum();
-        match used().next() {
-            Some(table) if segments > SEGMENTS_MAX => {
-                self.wrong(table.part, text!("refusal.many-tables", segments, most = SEGMENTS_MAX))
-            }
-            Some(_)
-                if let Some(promise) =
-                    self.scenario.checks.promised().find(|own| own.is_about_transactions()) =>
+        let requests = &self.scenario.workload.requests;
+        for StoreTables { source, statements } in &self.stores {
+            let path = self.path(source.part);
+            if let Some(found) =
+                entries(0, TABLES_CHARS_MAX, "characters").violation(source.tables.chars().count())
             {
-                Err(ScenarioError::wrong("checks.promises", text!("refusal.statements-isolation", promise)))
+                return Err(ScenarioError::wrong(path + ".tables", crate::violation::describe(&found)));
+            } else if let Some(name) = statements.keys().find(|name| !requests.contains_key(*name)) {
+                return Err(ScenarioError::unknown(
+                    path + ".statements",
+                    "request",
+                    name,
+                    requests.keys().cloned().collect(),
+                ));
             }
-            _ => Ok(()),
         }
+        if !self.stores.iter().any(StoreTables::has_tables) {
+            let Some((path, _)) = (0..=requests.len()).find_map(|request| self.statement_path(request, 0))
+            else {
+                return Ok(());
+            };
+            let problem = text!("refusal.no-tables", design = self.design.name);
+            return Err(ScenarioError::wrong(
+                path,
+                text!("refusal.statement", problem = problem.trim_end_matches(['.', '。'])),
+            ));
+        }
+        let Some(opened) = open(self.design, self.scenario) else { return Ok(()) };
+        let database = opened.map_err(|error| self.located(&error))?;
+        for (index, (name, texts)) in database.source().requests.iter().enumerate() {
+            if let Some(steps) = database.steps(index) {
+                let request =
+                    if name.is_empty() { format!("“{}”", shortened(&texts[0])) } else { name.clone() };
+                self.check_request(&*database, &request, steps)?;
+            }
+        }
+        self.check_promises(&*database)
     }
 
-    /// Completes the error of a statement with the design in which it cannot be planned.
-    fn name_design(&self, error: &mut QueryError, is_shared: bool) {
-        let design = &self.design.name;
-        if self.data.schema.tables.is_empty() {
-            error.message = text!("refusal.no-tables", design);
-        } else if is_shared && self.scenario.clusters.len() > 1 {
-            error.message = text!("refusal.statement-in-design", design, problem = error.message);
-        }
+    /// Returns the path of one text of a request or of a script's step, and whether all designs share it.
+    fn statement_path(&self, request: usize, place: usize) -> Option<(String, bool)> {
+        let requests = &self.scenario.workload.requests;
+        let Some((name, own)) = requests.iter().nth(request) else {
+            let (step, _) =
+                self.scenario.script.iter().flat_map(Script::statements).nth(request - requests.len())?;
+            return Some((format!("script.steps[{step}]"), true));
+        };
+        let statement = statements_of(&self.stores, name, own).into_iter().nth(place)?;
+        Some(match statement.part {
+            Some(part) => (format!("{}.statements.{name}[{}]", self.path(part), statement.index), false),
+            None => (format!("workload.requests.{name}.steps[{place}]"), true),
+        })
     }
 
-    /// Checks that requests for a table reach its store, and only that one.
-    fn check_store(&self, table: usize) -> Checked {
-        let (design, workload, table) = (self.design, &self.scenario.workload, self.data.table(table));
-        let kind = kind_of(design, workload, table).and_then(|kind| design.kinds(workload).nth(kind));
-        let is_only_store = |kind: &str| {
+    /// Gives an error the path of its text in the scenario.
+    fn located(&self, error: &SourceError) -> ScenarioError {
+        let message = error.message.trim_end_matches(['.', '。']);
+        let at_line = text!("sql.at-line", line = error.line, problem = message);
+        let (path, is_shared) = match error.place {
+            Place::Tables(part) => {
+                return ScenarioError::wrong(
+                    self.path(part) + ".tables",
+                    text!("refusal.tables", problem = at_line),
+                );
+            }
+            Place::Request(request, place) => self.statement_path(request, place).unwrap_or_default(),
+        };
+        let mut problem = if error.line > 1 { at_line } else { message.to_string() };
+        if is_shared && self.scenario.clusters.len() > 1 {
+            problem = text!("refusal.statement-in-design", design = self.design.name, problem);
+        }
+        ScenarioError::wrong(path, text!("refusal.statement", problem))
+    }
+
+    /// Checks that requests for a table reach its store, and only that one. Returns its kind of data.
+    fn reaching_kind(&self, table: &Table) -> Result<&str, ScenarioError> {
+        let design = self.design;
+        let is_only_store = |kind: &&str| {
             let read = design.passed(design.parts_of(Kind::Users), kind, false);
             let is_other = |part: usize| {
                 part != table.part && design.is_store(part) && design.kind_of(part) != Kind::Cache
@@ -167,70 +130,61 @@ impl Checker<'_> {
                 && design.aggregator_of(kind).is_none()
                 && !read.into_iter().any(is_other)
         };
-        match &design.parts[table.part].content {
-            _ if !kind.is_some_and(is_only_store) => {
-                self.wrong(table.part, text!("refusal.table-not-reached", table = table.name))
-            }
-            Content::Ring(ring) if ring.versions != VersionsMode::LastWriteWins => {
-                self.wrong(table.part, text!("refusal.tables-versions").into())
-            }
-            _ => Ok(()),
-        }
+        let kind =
+            table.kind.and_then(|kind| design.kinds(&self.scenario.workload).nth(kind)).filter(is_only_store);
+        kind.ok_or_else(|| {
+            ScenarioError::wrong(
+                self.path(table.part),
+                text!("refusal.table-not-reached", table = table.name),
+            )
+        })
     }
 
-    /// Checks that the design can run a plan, and marks the tables that it uses.
-    fn check_plan(&self, request: &str, plan: &Plan, is_used: &mut [bool]) -> Checked {
-        for (table, is_used) in is_used.iter_mut().enumerate() {
-            if plan.statements.iter().any(|statement| statement.touches(table)) {
-                *is_used = true;
-                self.check_store(table)?;
-            }
-        }
-        let (design, workload) = (self.design, &self.scenario.workload);
-        let part_of = |table: usize| self.data.table(table).part;
-        let kinds = Vec::from_iter(design.kinds(workload));
-        for users in design.parts_of(Kind::Users).filter(|_| !plan.is_one_call()) {
-            if first_services(design, users, &kinds)
-                .into_iter()
-                .any(|first| design.kind_of(first) != Kind::Service)
+    /// Checks that the design can run a request.
+    fn check_request(&self, database: &dyn Database, request: &str, steps: &[Step]) -> Checked {
+        let (design, tables) = (self.design, &database.schema().tables);
+        for statement in steps.iter().filter_map(Step::statement) {
+            let target = statement.target();
+            let Some(table) = tables.get(target.table) else { continue };
+            let kind = self.reaching_kind(table)?;
+            if matches!(&design.parts[table.part].content, Content::Ring(ring) if ring.versions != VersionsMode::LastWriteWins)
             {
-                return self.wrong(users, text!("refusal.statements-need-service", request));
+                return self.wrong(table.part, text!("refusal.tables-versions").into());
             }
-        }
-        for part in design.parts_of(Kind::Database).filter(|part| needs_proxy(self.data, plan, *part)) {
-            if let Content::Database(sql) = &design.parts[part].content
-                && sql.query_proxies == 0
-                && sql.shard_count_in_all() > 1
-            {
-                return self.wrong(part, text!("refusal.statements-need-proxy", request));
+            let holders =
+                Vec::from_iter(tables.iter().filter(|holder| {
+                    target.has_upkeep && holder.sources().any(|source| source == target.table)
+                }));
+            holders.iter().try_for_each(|holder| self.reaching_kind(holder).map(drop))?;
+            if target.is_queued && holders.iter().any(|holder| holder.part != table.part) {
+                return self.wrong(table.part, text!("refusal.statements-one-store", request));
             }
-        }
-        for statement in &plan.statements {
-            let table = self.data.table(statement.sources[0]);
-            let is_behind = |cache: &usize| design.behind(*cache).is_some_and(|wire| wire.to == table.part);
-            match statement.write.as_ref().map(|write| &write.change) {
-                Some(Change::Delete) if table.is_reference => {
-                    return self
-                        .wrong(table.part, text!("refusal.reference-delete", request, table = table.name));
+            for users in design.parts_of(Kind::Users) {
+                let is_direct =
+                    is_one_call(steps) && design.called_by(users).all(|wire| wire.to == table.part);
+                let is_served = |first: usize| matches!(design.kind_of(first), Kind::Service | Kind::Cache);
+                if !is_direct && !first_services(design, users, &[kind]).into_iter().all(is_served) {
+                    return self.wrong(users, text!("refusal.statements-need-service", request));
                 }
-                Some(Change::Add(_)) if let Some(cache) = (0..design.parts.len()).find(is_behind) => {
-                    return self.wrong(cache, text!("refusal.behind-adds", request));
-                }
-                _ => {}
             }
         }
-        let writes = plan.statements.iter().filter(|statement| statement.write.is_some() && plan.is_atomic);
-        let written = Vec::from_iter(writes.flat_map(|statement| {
-            (0..self.data.schema.tables.len()).filter(|table| statement.touches(*table))
-        }));
-        let is_written_later = |table: &usize| {
-            kind_of(design, workload, self.data.table(*table))
-                .is_some_and(|kind| design.is_written_later(kinds[kind]))
-        };
-        match written.iter().find(|table| part_of(**table) != part_of(written[0]) || is_written_later(table))
-        {
-            Some(table) => self.wrong(part_of(*table), text!("refusal.statements-one-store", request)),
-            None => Ok(()),
+        Ok(())
+    }
+
+    fn check_promises(&self, database: &dyn Database) -> Checked {
+        let has_statements = database.source().requests.iter().any(|(_, texts)| !texts.is_empty());
+        for promise in self.scenario.checks.promised() {
+            let problem = match promise {
+                Promise::NoRows { query } if let Err(error) = database.rule(query) => {
+                    text!("refusal.rule", rule = shortened(query), problem = error.message)
+                }
+                _ if promise.is_about_transactions() && has_statements => {
+                    text!("refusal.statements-isolation", promise)
+                }
+                _ => continue,
+            };
+            return Err(ScenarioError::wrong("checks.promises", problem));
         }
+        Ok(())
     }
 }

@@ -76,7 +76,9 @@ pub(super) fn wrong_data(run: &ClusterRun, figures: &Figures) -> Vec<(Cause, Str
             kinds.zip(copies.all_wrong()).map(|((kind, count), (_, sentence, _))| (kind, count, sentence)),
         );
     }
-    if let count @ 1.. = run.wrong_copies() {
+    if run.has_failed_upkeep()
+        && let Some(count @ 1..) = run.wrong_copies()
+    {
         found.push((WrongData::OutdatedCopies, count, text!("requests.wrong-copies", count = whole(count))));
     }
     let mut all = Vec::new();

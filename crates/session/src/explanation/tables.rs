@@ -5,11 +5,11 @@ use super::names::Names;
 use faultline_cluster::causes::{Cause, Effect, Mechanism};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
-use faultline_rows::database::{Database, TableScan};
+use faultline_query::explanation::table_named;
 use faultline_scenario::design::Content;
 use faultline_scenario::names::{NodeRole, NodeSlot};
-use faultline_tables::catalog::Catalog;
-use faultline_tables::plan::{Access, Reach, Route};
+use faultline_tables::database::Database;
+use faultline_tables::trial::TableScan;
 use faultline_texts::{separator, text};
 
 /// A scan explains an overload if it examines more rows than this for each request of any kind. A server examines
@@ -47,10 +47,8 @@ pub(super) fn refine(
         return (name, sentence);
     }
     let (part, who) = (run.part_of(full), || names.widest(&cause.nodes));
-    let used = match (run.database(), run.catalog()) {
-        (Some(database), _) => uses_of_rows(run, database),
-        (None, Some(catalog)) => routes(run, catalog, part),
-        (None, None) => return (name, sentence),
+    let Some(used) = run.database().map(|database| uses(run, database, part)) else {
+        return (name, sentence);
     };
     let is_overload = matches!(
         cause.mechanism,
@@ -100,7 +98,7 @@ fn counts(run: &ClusterRun, request: usize) -> (u64, u64) {
     run.request_tally(request).map_or((0, 0), |tally| (tally.requests, tally.failures))
 }
 
-fn uses_of_rows<'c>(run: &ClusterRun, database: &'c dyn Database) -> Vec<Used<'c>> {
+fn uses<'c>(run: &ClusterRun, database: &'c dyn Database, part: usize) -> Vec<Used<'c>> {
     let mut used = Vec::new();
     for (index, (name, _)) in
         database.source().requests.iter().enumerate().filter(|(_, (name, _))| !name.is_empty())
@@ -108,11 +106,9 @@ fn uses_of_rows<'c>(run: &ClusterRun, database: &'c dyn Database) -> Vec<Used<'c
         for TableScan { table, index: through, is_routed, .. } in
             database.plan(index).unwrap_or_default().scans
         {
-            let Some(table) = database.tables().iter().find(|own| own.name == table) else { continue };
+            let Some(table) = table_named(database, &table).filter(|own| own.part == part) else { continue };
             // A limit can end a scan early.
-            let reads_much = || {
-                database.trial(index, &[0..=u32::MAX]).is_ok_and(|own| own.rows_examined > ROWS_PER_REQUEST)
-            };
+            let reads_much = || database.trial(index).is_ok_and(|own| own.rows_examined > ROWS_PER_REQUEST);
             used.push(Used {
                 name,
                 counts: counts(run, index),
@@ -122,40 +118,13 @@ fn uses_of_rows<'c>(run: &ClusterRun, database: &'c dyn Database) -> Vec<Used<'c
                     (through.is_none() && reads_much()).then_some((table.name.as_str(), table.rows)),
                 ),
                 skewed_key: table
-                    .skewed_key
-                    .as_deref()
-                    .filter(|_| is_routed)
-                    .map(|column| (table.name.as_str(), column)),
+                    .shard_key
+                    .iter()
+                    .map(|column| &table.columns[*column])
+                    .find(|column| column.is_skewed && is_routed)
+                    .map(|column| (table.name.as_str(), column.name.as_str())),
             });
         }
-    }
-    used
-}
-
-fn routes<'c>(run: &ClusterRun, catalog: &'c Catalog, part: usize) -> Vec<Used<'c>> {
-    let of_route = |index: usize, name: &'c str, route: &'c Route| {
-        let steps = route.steps.iter().filter(|step| matches!(step.access, Access::Scan | Access::HashJoin));
-        let whole = steps.filter(|step| route.stop_after.is_none() || !step.filters.is_empty());
-        let routed = catalog.data.table(route.steps[route.routed_by].table);
-        let skewed =
-            routed.shard_key.iter().map(|column| &routed.columns[*column]).find(|column| column.is_skewed);
-        Used {
-            name,
-            counts: counts(run, index),
-            is_scatter: route.reach == Reach::Every,
-            is_by_primary_key: route.is_by_primary_key,
-            scans: whole
-                .map(|step| catalog.data.table(step.table))
-                .map(|table| (table.name.as_str(), table.rows))
-                .collect(),
-            skewed_key: skewed.map(|column| (routed.name.as_str(), column.name.as_str())),
-        }
-    };
-    let mut used = Vec::new();
-    for (index, name, plan) in catalog.named_plans() {
-        let routes = plan.statements.iter().flat_map(|statement| &statement.routes);
-        let own = routes.filter(|route| catalog.data.table(route.steps[0].table).part == part);
-        used.extend(own.map(|route| of_route(index, name, route)));
     }
     used
 }

@@ -2,7 +2,9 @@
 
 use super::MySql;
 use crate::binlog::{Entry, Position, is_prefix};
-use faultline_workload::operation::{Cell, KeyId};
+use faultline_rows::store::Change;
+use faultline_workload::operation::{Cell, DERIVED, KeyId, Operand, Request, Versioned};
+use faultline_workload::payloads::Payload;
 
 /// Maximum number of transactions in one reply to a connector.
 const ENTRIES_MAX: usize = 512;
@@ -29,9 +31,26 @@ impl MySql {
         }
         let (mut rows, mut upto) = (Vec::new(), version);
         for entry in self.entries_after(version).take(ENTRIES_MAX) {
-            rows.extend(entry.writes());
+            rows.extend(entry.writes().chain(self.events_about_tables(entry)));
             upto = entry.position().version();
         }
         Some((rows, upto))
+    }
+
+    /// Returns the events about the rows that a client's commit has changed in tables.
+    fn events_about_tables(&self, entry: &Entry) -> Vec<(KeyId, Cell)> {
+        let is_own = |version: u64| version == entry.position().version();
+        let mark = entry
+            .changes()
+            .iter()
+            .find_map(Change::mark)
+            .filter(|mark| mark.write & DERIVED == 0 && is_own(mark.version));
+        let Some((mark, tables)) = mark.zip(self.settings.keys.row_ids()) else { return Vec::new() };
+        let Some(Payload::Changes(changes)) = tables.payloads.get(mark.event) else { return Vec::new() };
+        let row = |Request { key, operand, bytes, .. }| {
+            let number = if let Operand::Set(handle) = operand { Some(handle) } else { None };
+            (key, Cell { content: Versioned { number, ..Versioned::of_mark(mark) }, bytes, count: 0 })
+        };
+        tables.events_of_write(mark.write, &[], &changes).into_iter().map(row).collect()
     }
 }

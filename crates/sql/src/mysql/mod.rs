@@ -94,7 +94,6 @@ use faultline_engine::disk::File;
 use faultline_engine::{Context, Heaviest, NodeId, PagedLog, PendingTable, SimDuration, SimTime, Stream};
 use faultline_rows::program::Call;
 use faultline_workload::operation::{Cell, KeyId, Number, OperationKind, Request, Versioned};
-use faultline_workload::statements::local_indexes_written;
 use locks::Locks;
 use point_in_time::PointInTime;
 pub use query::Execute;
@@ -307,12 +306,9 @@ impl MySql {
     fn query_time(&self, request: &Request, stream: &mut Stream) -> SimDuration {
         let services = &self.settings.services;
         match request.kind {
-            kind if kind.is_write() => {
-                let row = services.write.sample(stream);
-                let entries = SimDuration(row.0 / ENTRIES_PER_ROW_WRITE * local_indexes_written(request));
-                row + entries + self.settings.encryption.per_io
+            kind if kind.is_write() || kind == OperationKind::Execute => {
+                services.write.sample(stream) + self.settings.encryption.per_io
             }
-            OperationKind::Execute => services.write.sample(stream) + self.settings.encryption.per_io,
             kind if kind.has_rows() => {
                 let rows = SimDuration(
                     services
@@ -331,9 +327,6 @@ impl MySql {
     /// Returns the number of rows that a multi-row query reads: its range or, for a top query over groups,
     /// this shard's share of the grouped rows, found through an index.
     fn rows_touched(&self, request: &Request) -> u64 {
-        if let Some(examined) = self.examined_by(request) {
-            return examined;
-        }
         if request.kind != OperationKind::SelectTop {
             return u64::from(request.rows);
         }

@@ -12,13 +12,14 @@ use crate::message::{Routed, SqlMessage};
 use crate::shard_map::KeyRange;
 use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
-use faultline_rows::answer::{Answer, Work};
+use faultline_rows::answer::{Answer, Changed, Origin, Work};
 use faultline_rows::key::{IndexId, Key};
 use faultline_rows::program::Call;
 use faultline_rows::storage::ReadOnly;
 use faultline_rows::store::{Change, Content, Store};
 use faultline_rows::value::Row;
 use faultline_workload::operation::{Cause, Response, ServedBy, Versioned};
+use faultline_workload::payloads::Payload;
 use faultline_workload::sql_request::Note;
 use faultline_workload::statement::Answered;
 use faultline_workload::transaction::TransactionId;
@@ -67,9 +68,8 @@ impl MySql {
 
     /// Loads the shard's part of the scenario's tables, as the first transaction of its history.
     pub(super) fn load_tables<P: SqlHost>(&mut self, ctx: &mut Context<P>) {
-        if let Some((database, range)) = self.settings.keys.database().zip(self.range) {
-            let logged =
-                Logged { initial: Some(database.initial(range.points())), ..Logged::internal(Vec::new()) };
+        if let Some(rows) = self.range.and_then(|range| self.settings.keys.initial_rows(range.points())) {
+            let logged = Logged { initial: Some(rows), ..Logged::internal(Vec::new()) };
             self.preload(|position, now| Entry::of_transaction(position, logged, now), ctx);
         }
     }
@@ -80,9 +80,24 @@ impl MySql {
         // Marks sort after all rows.
         let (rows, marks) =
             changes.split_at_mut(changes.iter().take_while(|own| own.mark().is_none()).count());
+        let changed = |mark: &Change| {
+            let key = mark.key.marked().0;
+            Changed {
+                table: key.index(),
+                old: self.store().row(&key).cloned(),
+                new: row_of(rows, &mark.key).cloned(),
+                assigned: Rc::default(),
+            }
+        };
+        let event = if ids.is_captured && !marks.is_empty() {
+            ids.payloads.add(Payload::Changes(marks.iter().map(changed).collect()))
+        } else {
+            0
+        };
         for Change { key, content, .. } in marks {
             if let Some(Content::Mark(mark)) = content {
-                (mark.row, mark.version) = (ids.id(key, row_of(rows, key)).unwrap_or(0), version);
+                (mark.row, mark.version, mark.event) =
+                    (ids.id(key, row_of(rows, key)).unwrap_or(0), version, event);
             }
         }
     }
@@ -163,7 +178,8 @@ impl MySql {
             work.rows_examined += std::mem::take(&mut output.unsimulated_rows);
             for read in output.reads.iter_mut().flat_map(|reads| &mut reads.rows) {
                 read.mark = self.store().mark(&read.key).unwrap_or_default();
-                (read.shard, read.is_at_replica) = (self.shard as u16, !self.is_primary());
+                (read.shard, read.origin) =
+                    (self.shard as u16, if self.is_primary() { Origin::Primary } else { Origin::Replica });
             }
         }
         let Work { rows_examined, entries_written, .. } = answer.work;

@@ -5,15 +5,11 @@ use super::programs::Program;
 use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
-use crate::query_proxy::gather::{answer_with_rows, range_read};
-use crate::shard_map::{KeyRange, Sharding};
+use crate::query_proxy::gather::answer_with_rows;
+use crate::shard_map::KeyRange;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_rows::program::Call;
-use faultline_tables::data::Shard;
-use faultline_tables::execution::Targets;
-use faultline_tables::plan::Reach;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Request, Response, ServedBy, Versioned};
-use faultline_workload::statements::{Reply, query_of, rows_examined};
 use faultline_workload::tally::Tally;
 use std::rc::Rc;
 
@@ -126,8 +122,7 @@ impl MySql {
         } else {
             Cause::StaleMap
         };
-        let is_elsewhere =
-            !self.owns(request.key) && (is_point || !query.is_direct() && self.is_misrouted(request));
+        let is_elsewhere = !self.owns(request.key) && is_point;
         (is_elsewhere || moves_away).then_some(cause)
     }
 
@@ -288,17 +283,12 @@ impl MySql {
                 self.load_pages(PendingQuery { request: second, ..query }, ctx);
             }
             kind if kind.has_rows() => {
-                let mut result = Versioned::default();
                 let rows = match kind {
-                    _ if let Some(rows) = self.answer_query(&request) => {
-                        result = if query.is_direct() { result } else { range_read(self.range) };
-                        rows
-                    }
                     OperationKind::Top => self.top(usize::from(request.rows)),
                     OperationKind::SelectTop => self.top_counts(&request),
                     _ => self.scan(&request),
                 };
-                let response = Response { served_by, ..Response::ok(request.id, result, 0) };
+                let response = Response { served_by, ..Response::ok(request.id, Versioned::default(), 0) };
                 self.reply_with_rows(&query, response, rows, ctx);
             }
             _ => {
@@ -307,38 +297,6 @@ impl MySql {
                 self.reply(&query, Response { served_by, ..response }, ctx);
             }
         }
-    }
-
-    fn own_rows(&self) -> Shard {
-        let is_by_hash = self.settings.sharding == Sharding::ByHash;
-        self.range.map_or(Shard::NONE, |KeyRange { from, to }| Shard { is_by_hash, from, to })
-    }
-
-    /// Returns how many rows the query of a statement examines here, or `None` if the request is none.
-    pub(super) fn examined_by(&self, request: &Request) -> Option<u64> {
-        let catalog = self.settings.keys.catalog()?;
-        Some(rows_examined(catalog, &query_of(catalog, request)?, self.own_rows(), |key| {
-            self.row(key).content
-        }))
-    }
-
-    /// Executes the query of a statement on this server's rows. Returns `None` if the request is none.
-    fn answer_query(&self, request: &Request) -> Option<Vec<Row>> {
-        let catalog = self.settings.keys.catalog()?;
-        let query = query_of(catalog, request)?;
-        let reply = Reply::of_node(catalog, &query, self.own_rows(), |key| self.row(key).content);
-        Some(reply.encode(catalog, &query).into_iter().map(Row::of_selected).collect())
-    }
-
-    /// Returns whether a query was sent here for a row that has moved to another shard.
-    fn is_misrouted(&self, request: &Request) -> bool {
-        let query = self.settings.keys.catalog().and_then(|catalog| query_of(catalog, request));
-        query.is_some_and(|query| match (query.route.reach, query.targets()) {
-            (Reach::One, Targets::Owners(owners)) => {
-                self.range.is_none_or(|range| !range.contains(self.settings.sharding.point_of(owners[0])))
-            }
-            _ => false,
-        })
     }
 
     /// Returns this shard's rows in a key range, in key order, up to the request's limit.

@@ -2,29 +2,17 @@
 
 use crate::event::SqlHost;
 use crate::message::Row;
-use crate::shard_map::KeyRange;
 use faultline_engine::order::places_by;
 use faultline_engine::random::mix;
 use faultline_engine::{Context, NodeId};
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{OperationKind, Request, Response, Selected, Versioned};
-use faultline_workload::statements::{Reply, query_of};
 use faultline_workload::tally::{COUNT_MAX, Tally};
 
 /// The rows received so far from the shards of one query.
 #[derive(Clone, Debug, Default)]
 pub struct Gathered {
     rows: Vec<Row>,
-    /// The number of shards that have answered, and the last one's response.
-    pub(super) shards: u16,
-    pub(super) last: Option<Response>,
-}
-
-/// Returns the result with which a server tells a proxy which of the keys it has searched for a statement.
-pub(crate) fn range_read(range: Option<KeyRange>) -> Versioned {
-    let value =
-        range.map_or(u64::from(u32::MAX) << 32, |range| u64::from(range.from) << 32 | u64::from(range.to));
-    Versioned { value, ..Versioned::default() }
 }
 
 impl Gathered {
@@ -33,18 +21,9 @@ impl Gathered {
     }
 
     /// Returns the merged rows, sorted and limited: `Top` by write count (ties by key), `SelectTop` by the
-    /// rows' tallies, a statement's query as it says, and all others in key order.
+    /// rows' tallies, and all others in key order.
     pub fn finish(self, request: &Request, keys: &KeySpace) -> Vec<Row> {
         let rows = self.rows;
-        if let Some(catalog) = keys.catalog()
-            && let Some(query) = query_of(catalog, request)
-        {
-            if self.shards == 1 {
-                return rows;
-            }
-            let reply = Reply::decode(catalog, &query, &Vec::from_iter(rows.iter().map(Row::selected)));
-            return reply.merged(&query).encode(catalog, &query).into_iter().map(Row::of_selected).collect();
-        }
         let rank = |index: usize| match request.kind {
             OperationKind::Top => u64::from(u32::MAX - rows[index].count) << 32 | u64::from(rows[index].key),
             OperationKind::SelectTop => COUNT_MAX - Tally(rows[index].value).count(),

@@ -55,12 +55,8 @@ use faultline_call::breaker::{CircuitBreaker, Passage};
 use faultline_call::retry::{RetryBudget, RetryDecision, backoff, judge};
 use faultline_engine::{Context, NodeId, PendingTable, SimDuration, SimTime, Stream, Ticket};
 use faultline_rows::program::Schema;
-use faultline_tables::plan::Reach;
 use faultline_workload::holding::{Custody, Holder, Medium, Visit, visit_writes};
-use faultline_workload::operation::{
-    Cause, OperationId, OperationKind, Outcome, Request, Response, Versioned,
-};
-use faultline_workload::statements::reach_of;
+use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome, Request, Response};
 use faultline_workload::transaction::TransactionId;
 use gather::{Gathered, answer_with_rows};
 use std::collections::{BTreeMap, VecDeque};
@@ -98,17 +94,6 @@ struct Query {
     /// When the query was first buffered for the cut-over of a range move.
     paused_since: Option<SimTime>,
     gathered: Gathered,
-    /// The map by which the shards were chosen, if a statement's query needs the rows of several.
-    routed_by: Option<Rc<ShardMap>>,
-}
-
-impl Query {
-    /// Returns whether a shard has searched other keys than it was asked for, because keys have just moved. Its rows
-    /// would leave gaps in the result, or repeat those of another shard.
-    fn is_of_other_range(&self, shard: u16, response: &Response) -> bool {
-        let map = self.routed_by.as_ref();
-        map.is_some_and(|map| response.result != gather::range_read(map.shards[usize::from(shard)].range))
-    }
 }
 
 /// An attempt in flight from a query proxy to a shard.
@@ -169,7 +154,7 @@ impl QueryProxy {
             sent: PendingTable::new(attempt_timeout, settings.proxy_in_flight_max * calls_per_query),
             transactions: BTreeMap::new(),
             programs: BTreeMap::new(),
-            schema: settings.keys.database().and_then(|database| database.initial(0..=u32::MAX).schema()),
+            schema: settings.keys.initial_rows(0..=0).and_then(|rows| rows.schema()),
             decisions: Decisions::default(),
             abandoned: Abandoned::default(),
             budget: RetryBudget::default(),
@@ -264,7 +249,6 @@ impl QueryProxy {
             drains: None,
             paused_since: None,
             gathered: Gathered::default(),
-            routed_by: None,
         };
         match self.queries.insert(now, query) {
             Ok(ticket) => {
@@ -284,17 +268,13 @@ impl QueryProxy {
         };
         query.round = query.round.wrapping_add(1);
         query.failure = None;
-        let reach = self.settings.keys.catalog().and_then(|catalog| reach_of(catalog, &query.request));
         query.gathered = Gathered::default();
-        query.routed_by =
-            matches!(reach, Some(Reach::Some | Reach::Lookup | Reach::Every)).then(|| Rc::clone(&self.map));
         let (request, round, joined) = (query.request, query.round, query.joined);
         let shards: Vec<u16> = match request.kind {
             OperationKind::Top | OperationKind::SelectTop => {
                 self.map.serving_shards().map(|shard| shard as u16).collect()
             }
             OperationKind::Scan | OperationKind::Range => self.scanned(&request),
-            OperationKind::Select if let Some(shards) = self.shards_of_query(&request) => shards,
             // The rows of a group are in one shard.
             OperationKind::Select => vec![self.map.shard_of(self.settings.point(request.key)) as u16],
             _ => {
@@ -427,13 +407,8 @@ impl QueryProxy {
                 query.joined = true;
                 self.begin(part.query, 0, ctx);
             }
-            _ if query.is_of_other_range(part.shard, &response) => {
-                self.handle_failure(part, Outcome::Failed(Cause::StaleMap), ctx);
-            }
             kind if kind.has_rows() => {
                 query.gathered.add(rows);
-                let response = Response { result: Versioned::default(), ..response };
-                (query.gathered.shards, query.gathered.last) = (query.gathered.shards + 1, Some(response));
                 query.open_parts -= 1;
                 self.finish_gathering(part.query, ctx);
             }
@@ -454,11 +429,7 @@ impl QueryProxy {
         if let Some(outcome) = query.failure {
             return self.answer(ticket, Response::ended(request.id, outcome), ctx);
         }
-        // The checkers want to know who returned the rows of a table.
-        let is_of_table =
-            self.settings.keys.catalog().is_some_and(|catalog| catalog.keys().contains(&request.key));
-        let response =
-            query.gathered.last.filter(|_| is_of_table).unwrap_or(Response::ended(request.id, Outcome::Ok));
+        let response = Response::ended(request.id, Outcome::Ok);
         let rows = std::mem::take(&mut query.gathered).finish(&request, &self.settings.keys);
         if let Some(query) = self.queries.remove(ticket) {
             answer_with_rows(query.client, request.kind, response, &rows, ctx);

@@ -353,7 +353,14 @@ impl QueryProxy {
             all.rows.extend_from_slice(&own.rows);
             all.is_partial |= own.is_partial;
         }
-        let answer = Rc::new(Answer { work, ..Answer::new(result.map(|output| Output { reads, ..output })) });
+        let mut changed = Vec::from_iter(
+            rounds.iter().flatten().flat_map(|answer| &answer.result).map(|output| &output.changed),
+        );
+        // Every shard reports the same rows of a reference table.
+        changed.dedup();
+        let changed = changed.into_iter().flatten().cloned().collect();
+        let answer =
+            Rc::new(Answer { work, ..Answer::new(result.map(|output| Output { reads, changed, ..output })) });
         match transaction {
             Some(own) if request.transaction.is_none() => return self.commit_with(own, answer, ctx),
             Some(own) => self.end_round(own),

@@ -5,30 +5,12 @@ use crate::event::Part;
 use crate::settings::ReadRouting;
 use crate::shard_map::Sharding;
 use faultline_engine::{NodeId, SimDuration, SimTime};
-use faultline_tables::execution::Targets;
 use faultline_workload::operation::Request;
-use faultline_workload::statements::query_of;
 
 /// Time for which an unresponsive shard proxy or replica is avoided, if its shard has another.
 const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
 
 impl QueryProxy {
-    /// Returns the shards that a statement's query has to ask, or `None` if the request is no such query.
-    pub(super) fn shards_of_query(&self, request: &Request) -> Option<Vec<u16>> {
-        let targets = query_of(self.settings.keys.catalog()?, request)?.targets();
-        let point = |placement| self.settings.sharding.point_of(placement);
-        let is_asked = |shard: &usize| {
-            self.map.shards[*shard].range.is_some_and(|range| match &targets {
-                Targets::Owners(placements) => {
-                    placements.iter().any(|placement| range.contains(point(*placement)))
-                }
-                Targets::Between(first, last) => range.from <= point(*last) && point(*first) <= range.to,
-                Targets::Every => true,
-            })
-        };
-        Some(self.map.serving_shards().filter(is_asked).map(|shard| shard as u16).collect())
-    }
-
     /// Returns the shards that may hold rows in a scan's range.
     pub(super) fn scanned(&self, request: &Request) -> Vec<u16> {
         let shards = self.map.serving_shards();

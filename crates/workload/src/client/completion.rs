@@ -4,8 +4,8 @@
 use super::{Client, ClientHost, PendingOperation};
 use crate::client_event::{ClientEvent, Completed};
 use crate::operation::{OperationKind, Outcome, Request, Response, ServedBy, Versioned};
-use crate::statements::{ReturnedRow, Work, marked_with_plan, values};
 use crate::steps::{Stepped, Steps};
+use crate::work::Work;
 use faultline_engine::Context;
 
 impl Client {
@@ -17,7 +17,7 @@ impl Client {
             return self.on_statement_response(ticket, &stepped.0, ctx);
         }
         let Some(waiting) = self.pending.remove(ticket) else { return };
-        self.report_finished(&waiting, stepped.last().outcome, Work::of(&stepped.0), ctx);
+        self.report_finished(&waiting, stepped.last().outcome, Work::of(stepped.last()), ctx);
         if let Some(steps @ Steps(_, Some(_))) = &waiting.steps {
             self.program_ended(&waiting, steps, stepped, ctx);
             return self.forget_old_tickets();
@@ -43,12 +43,7 @@ impl Client {
     ) {
         for answer in &stepped.0[..stepped.0.len() - 1] {
             let place = answer.id.in_attempt(0).0.wrapping_sub(steps.id().0);
-            if let Some((key, number)) = values::of_response(answer) {
-                ctx.output(ClientEvent::Returned { id: steps.id(), key, number });
-            } else if let Some(row) = ReturnedRow::of(answer) {
-                self.report_row(waiting, row, answer, ctx);
-            } else if let Some(step) =
-                steps.0.get(place as usize).filter(|step| step.kind != OperationKind::Select)
+            if let Some(step) = steps.0.get(place as usize).filter(|step| step.kind != OperationKind::Select)
             {
                 ctx.output(ClientEvent::Step(Completed {
                     id: answer.id,
@@ -126,10 +121,8 @@ impl Client {
             outcome,
             result: waiting
                 .named
-                .filter(|_| {
-                    self.is_of_table(request) || matches!(kind, OperationKind::Query | OperationKind::Execute)
-                })
-                .map_or_else(Versioned::default, marked_with_plan),
+                .filter(|_| matches!(kind, OperationKind::Query | OperationKind::Execute))
+                .map_or_else(Versioned::default, |request| Versioned::of(request.into(), 0)),
             endpoint: self.route.node(waiting.endpoint),
             served_by: ServedBy::default(),
             shard: 0,

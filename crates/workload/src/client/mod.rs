@@ -42,8 +42,8 @@ use super::probe::{Probe, Prober};
 use super::route::{Route, Topology};
 use super::sql_request::SqlRequest;
 use super::statement::{Call, Statement};
-use super::statements::Work;
 use super::steps::Steps;
+use super::work::Work;
 use faultline_engine::{Context, NodeId, PendingTable, Process, SimDuration, SimTime, Ticket};
 use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
@@ -316,7 +316,7 @@ impl Client {
             None => {}
         }
         if waiting.named.is_some() {
-            self.report_finished(&waiting, response.outcome, self.work_of_one_row(&waiting.request), ctx);
+            self.report_finished(&waiting, response.outcome, Work::default(), ctx);
         }
         ctx.output(ClientEvent::Completed(self.answered(&waiting, &waiting.request, &response)));
         self.forget_old_tickets();
@@ -463,9 +463,6 @@ impl Client {
     #[inline]
     fn within_reach(&self, request: Request) -> Request {
         let Some((data, kinds)) = &self.settings.reach else { return request };
-        if self.is_of_table(&request) {
-            return request;
-        }
         let kinds = self.settings.written.filter(|_| request.is_write()).unwrap_or(*kinds);
         let key = data.next_of(kinds, request.key, self.generator.keys().drawn() as u32);
         Request { key, end: if request.end == request.key { key } else { request.end }, ..request }
@@ -522,7 +519,7 @@ impl Client {
         }
         ctx.output(ClientEvent::Invoked { id: request.id, kind: request.kind, key: request.key });
         let endpoint = match self.settings.service {
-            None => self.route.pick(request.key, request.needs_primary(), ctx.monotonic()),
+            None => self.route.pick(request.routing_key(), request.needs_primary(), ctx.monotonic()),
             Some(service) => self.pick_of_service(service.writers, request.is_write(), ctx.monotonic()),
         };
         let is_reading = match self.settings.updates {

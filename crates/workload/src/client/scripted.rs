@@ -24,9 +24,7 @@ pub struct ScriptedRequest {
 impl Client {
     pub fn on_scripted<P: ClientHost>(&mut self, scripted: ScriptedRequest, ctx: &mut Context<P>) {
         let mut request = scripted.request;
-        if request.kind == OperationKind::Query
-            || request.kind == OperationKind::Select && self.is_of_table(&request)
-        {
+        if request.kind == OperationKind::Query {
             return self.start_scripted_statement(scripted, ctx);
         }
         if self.transaction.is_some() || !request.kind.is_of_rows() {
@@ -75,9 +73,6 @@ impl Client {
     /// Handles the rows returned by a range query.
     pub fn on_selected<P: ClientHost>(&mut self, selected: &Selected, ctx: &mut Context<P>) {
         let id = selected.response.id;
-        if selected.response.outcome.is_ok() && self.query_answered(selected, ctx) {
-            return;
-        }
         if let Some(waiting) = self.ticket_of(id).and_then(|ticket| self.pending.get(ticket)) {
             if let Some(total) = self.route.total(waiting.endpoint, &waiting.request, selected) {
                 return self.on_response(total, ctx);

@@ -45,8 +45,12 @@ impl Client {
         ctx: &mut Context<P>,
     ) {
         let mut sql = Box::new(SqlRequest::new(steps.clone()));
-        let waiting = self.invoked(steps.0[0], ctx);
-        let Next::Send(_, call) = sql.next(ctx) else { return };
+        let Some(Next::Send(request, call, _)) =
+            self.generator.keys().row_ids().map(|tables| sql.next(tables, &|_| false, ctx))
+        else {
+            return;
+        };
+        let waiting = self.invoked(request, ctx);
         let waiting = PendingOperation {
             steps: Some(steps),
             call: call.map(Box::new),
@@ -68,11 +72,16 @@ impl Client {
         ctx: &mut Context<P>,
     ) {
         if let Some(waiting) = self.ticket_of(response.id).and_then(|ticket| self.pending.get_mut(ticket))
-            && let Some(mut sql) = waiting.sql.take()
+            && let Some((mut sql, tables)) = waiting.sql.take().zip(self.generator.keys().row_ids())
         {
             let endpoint = waiting.endpoint;
-            sql.take(&waiting.request, response, Some(answer), ctx);
-            let Next::End(outcome) = sql.next(ctx) else { unreachable!("the request has one statement") };
+            sql.take(&waiting.request, response, Some(answer), tables, ctx);
+            // A client has no cache to evict rows from.
+            let outcome = loop {
+                if let Next::End(outcome) = sql.next(tables, &|_| false, ctx) {
+                    break outcome;
+                }
+            };
             self.route.answered(endpoint);
             return self.on_stepped(&Stepped([sql.response(outcome)].into()), ctx);
         }

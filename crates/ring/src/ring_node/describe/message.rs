@@ -85,7 +85,7 @@ impl DescribeMessage for RingMessage {
             }
             RingMessage::Read { key, .. } => ask(Purpose::ReadReplica, *key, None),
             RingMessage::ReadSlice { slice, .. } => {
-                ask(Purpose::ReadReplica, slice.shown_key(&settings.keys, &reading.watch.focus.keys)?, None)
+                ask(Purpose::ReadReplica, *slice.keys(&settings.keys).first()?, None)
             }
             RingMessage::Repair { key, row, .. } => ask(Purpose::ReadRepair, *key, Some(row)),
             RingMessage::Hint { key, row } => ask(Purpose::Hint, *key, Some(row)),

@@ -26,7 +26,7 @@ use crate::timer::RingTimer;
 use crate::view::Replicas;
 use faultline_cells::fragment::Fragment;
 use faultline_cells::selection::Selection;
-use faultline_cells::statement::{Clock, wall_clock_us};
+use faultline_cells::statement::{Clock, Effect, wall_clock_us};
 use faultline_engine::{Context, NodeId};
 use faultline_rows::answer::{Output, SqlError};
 use faultline_workload::operation::{Cause, KeyId};
@@ -182,6 +182,7 @@ impl RingNode {
             request: Some((_, plan)),
             may_have_written,
             work,
+            effect: Effect { is_unfollowed, .. },
             ..
         }) = self.statements.running.get_mut(&statement)
         else {
@@ -210,7 +211,7 @@ impl RingNode {
                     proposal.history.drain(..proposal.history.len().saturating_sub(HISTORY_MAX - 1));
                     proposal.history.push(round.ballot);
                     round.own_writes.push((round.ballot, effect.output.clone()));
-                    *may_have_written = true;
+                    (*may_have_written, *is_unfollowed) = (true, effect.is_unfollowed);
                 }
                 effect.output
             })

@@ -69,6 +69,9 @@ struct Running {
     /// Whether a write has left this node, so that a failure leaves the outcome unknown.
     may_have_written: bool,
     work: Work,
+    /// The rows that its replicas have sent.
+    rows_returned: u64,
+    write_id: u64,
 }
 
 #[derive(Clone)]
@@ -123,14 +126,14 @@ impl RingNode {
         let timestamp = if self.settings.client_timestamps { call.timestamp_us } else { now_us };
         let statement = self.open_statement(id, Clock { now_us, timestamp }, ctx);
         let Some(running) = self.statements.running.get_mut(&statement) else { return };
-        running.request = Some((client, plan.clone()));
+        (running.request, running.write_id) = (Some((client, plan.clone())), call.write_id);
         if matches!(plan.reads[..], [Selection::Schema]) {
             running.write_level = ConsistencyLevel::Quorum;
         } else if let Some(level) = call.level.map(consistency_level) {
             (running.read_level, running.write_level) = (level, level);
         }
         if plan.protocol == Protocol::Paxos {
-            self.begin_round(statement, &plan.reads[0], ctx);
+            self.begin_round(statement, &plan.reads[0].clone().unfiltered(), ctx);
         } else {
             self.read_cells(statement, &plan.reads, ctx);
             self.advance(statement, ctx);
@@ -148,6 +151,10 @@ impl RingNode {
         }
         if let Some(schema) = &call.schema {
             self.adopt_schema(&Fragment::of_schema(Rc::clone(schema)), ctx);
+        }
+        // A new or emptied node has learnt the schema of a scenario's tables before it takes requests.
+        if let Some(cells) = self.settings.keys.initial_cells().filter(|_| self.schema().is_none()) {
+            self.adopt_schema(&cells[cells.len() - 1], ctx);
         }
         let mut plan = call.statement.plan(self.schema().as_ref(), now_us)?;
         match (call.level, &plan.reads[..]) {
@@ -183,6 +190,8 @@ impl RingNode {
             keepers: Vec::new(),
             may_have_written: false,
             work: Work::default(),
+            rows_returned: 0,
+            write_id: 0,
         };
         let statement = self.statements.next_number();
         self.statements.running.insert(statement, running);

@@ -10,25 +10,93 @@ use crate::ring_node::RingNode;
 use crate::ring_node::storage::AskedRows;
 use crate::row::Row;
 use crate::settings::RingSettings;
+use crate::storage::log_disk::Change;
+use crate::storage::sorted_table::SortedTable;
 use crate::timer::RingToken;
 use faultline_cells::fragment::Fragment;
 use faultline_cells::selection::Selection;
 use faultline_cells::statement::{Call, Increment, Schema, inspect, wall_clock_us};
-use faultline_engine::{Context, NodeId, SimDuration, Stream, Ticket};
+use faultline_engine::custody::Report;
+use faultline_engine::{Context, DiskImage, NodeId, SimDuration, Stream, Ticket};
 use faultline_rows::answer::{Output, SqlError};
 use faultline_workload::holding::Medium;
 use faultline_workload::operation::{KeyId, OperationId};
 use std::rc::Rc;
 
 impl RingNode {
+    /// Puts this replica's share of a scenario's tables on its disk, before the run begins. Returns that disk.
+    pub(in crate::ring_node) fn with_initial_cells<P: RingHost>(
+        &self,
+        disk: &RingDisk,
+        ctx: &mut Context<P>,
+    ) -> Option<RingDisk> {
+        let (keys, mut disk) = (&self.settings.keys, ctx.is_first_start().then(|| disk.clone())?);
+        let cells = keys.initial_cells()?;
+        let own = keys
+            .token_range_keys()
+            .zip(cells.iter())
+            .filter(|(key, cells)| !cells.is_empty() && (*key == keys.schema_key() || self.is_replica(*key)));
+        let rows = own.map(|(key, cells)| (key, Row::Cells(Rc::clone(cells))));
+        let records: Vec<RingRecord> = match &self.settings.storage {
+            Some(storage) => {
+                let rows = rows.map(|(key, row)| (keys.rank(key), row)).collect();
+                let added = vec![Rc::new(SortedTable::new(
+                    1,
+                    0,
+                    rows,
+                    self.settings.rows_per_partition,
+                    storage.false_positives,
+                ))];
+                vec![RingRecord {
+                    key: 0,
+                    content: Content::Tables(Change { removed: Rc::default(), added, flushed: None }),
+                }]
+            }
+            None => rows.map(|(key, row)| RingRecord { key, content: Content::Row(row) }).collect(),
+        };
+        for record in records {
+            disk.apply(record.clone());
+            ctx.disk_preload(record);
+        }
+        Some(disk)
+    }
+
+    /// Returns this node's cells of each token range, as an observer. A node that is down has only its disk.
+    pub fn cells(&self, medium: Medium<RingDisk>) -> impl Iterator<Item = (KeyId, Rc<Fragment>)> {
+        let keys = &self.settings.keys;
+        keys.token_range_keys().filter_map(move |key| {
+            let row = match medium {
+                Medium::Memory => self.row(key),
+                Medium::Disk(disk) => disk.row(key, keys),
+            };
+            Some((key, row.into_cells()?))
+        })
+    }
+
+    /// Returns the cells of the last proposal that this acceptor has accepted for a token range.
+    pub(in crate::ring_node) fn proposed_cells(&self, medium: Medium<RingDisk>, key: KeyId) -> Row {
+        let acceptors =
+            if let Medium::Disk(disk) = medium { &disk.cell_acceptors } else { &self.statements.acceptors };
+        Row::of_cells(acceptors.get(&key).map(|own| own.accepted.update.clone()).unwrap_or_default())
+    }
+
+    pub(in crate::ring_node) fn cell_batches<'n>(
+        &'n self,
+        medium: Medium<'n, RingDisk>,
+    ) -> impl Iterator<Item = Row> {
+        let batches =
+            if let Medium::Disk(disk) = medium { &disk.cell_batches } else { &self.statements.batchlog };
+        batches.values().cloned().map(Row::of_cells)
+    }
+
+    /// Returns whether this node coordinates a statement, or keeps a batch that is not written yet.
+    pub fn has_open_statements(&self) -> bool {
+        self.statements.len() > 0 || self.statements.has_logged_batches()
+    }
+
     /// Evaluates a `SELECT` on this node's own data, as an observer. A node that is down has only its disk.
     pub fn inspect(&self, medium: Medium<RingDisk>, call: &Call, now_us: i64) -> Result<Output, SqlError> {
-        let keys = &self.settings.keys;
-        let rows = keys.token_range_keys().map(|key| match medium {
-            Medium::Memory => self.row(key),
-            Medium::Disk(disk) => disk.row(key, keys),
-        });
-        inspect(call, &Vec::from_iter(rows.filter_map(Row::into_cells)), now_us)
+        inspect(call, &Vec::from_iter(self.cells(medium).map(|(_, cells)| cells)), now_us)
     }
 
     /// Returns the CPU time that a message takes.
@@ -36,8 +104,11 @@ impl RingNode {
         let settings = &self.settings;
         match message {
             CellMessage::Read { selection, .. } | CellMessage::Prepare { selection, .. } => {
-                let rows =
-                    settings.row_service.sample(stream).0.saturating_mul(self.select(selection).rows());
+                let rows = settings
+                    .row_service
+                    .sample(stream)
+                    .0
+                    .saturating_mul(self.select(selection).rows_examined);
                 settings.read_service.sample(stream) + SimDuration(rows)
             }
             CellMessage::Count { .. } => settings.read_service.sample(stream),
@@ -62,13 +133,9 @@ impl RingNode {
 
     /// Returns the selected part of this replica's data, with its tombstones.
     pub(in crate::ring_node) fn select(&self, selection: &Selection) -> Fragment {
-        let mut reply = Fragment::default();
-        for stored in
-            keys_of(selection, &self.settings.keys).filter_map(|key| self.row_to_show(key).into_cells())
-        {
-            stored.select_into(selection, &mut reply);
-        }
-        reply
+        selection.read(&Vec::from_iter(
+            keys_of(selection, &self.settings.keys).filter_map(|key| self.row_to_show(key).into_cells()),
+        ))
     }
 
     /// Stores a read repair, which can span many keys. Returns false if there was no room for all of it.
@@ -132,6 +199,9 @@ impl RingNode {
                 ctx.disk_append(RingRecord { key, content: Content::Replaced(row) });
                 changed += 1;
             }
+        }
+        if changed > 0 {
+            ctx.report(Report::Purged { key: None });
         }
         changed
     }

@@ -1,6 +1,6 @@
 //! Turns a statement's reads and writes into requests to replicas.
 
-use super::{Phase, ROWS_EXAMINED_MAX, send};
+use super::{Phase, ROWS_EXAMINED_MAX, Running, send};
 use crate::cell_message::{CellMessage, StatementNumber};
 use crate::consistency::ConsistencyLevel;
 use crate::message::RingHost;
@@ -13,6 +13,7 @@ use faultline_cells::statement::{Increment, refusal};
 use faultline_engine::{Context, NodeId};
 use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::{Cause, KeyId, OperationId, OperationKind, Outcome, Request};
+use faultline_workload::sql_request::Note;
 use std::collections::BTreeMap;
 use std::ops::RangeInclusive;
 use std::rc::Rc;
@@ -49,6 +50,22 @@ pub(super) fn by_key(fragment: &Fragment, keys: &KeySpace) -> BTreeMap<KeyId, Fr
     parts
 }
 
+/// Tells observers which cells a followed statement is about to write.
+fn note_written<P: RingHost>(running: &Running, keys: &KeySpace, ctx: &mut Context<P>) {
+    let Some(database) = keys.database().filter(|_| running.write_id != 0) else { return };
+    let (effect, mut marks) = (&running.effect, Vec::new());
+    effect.update.visit_marks(&|table| database.followed(table), &mut |key, mark| {
+        marks.extend((mark.write == running.write_id).then_some((key, mark)))
+    });
+    if !marks.is_empty() || effect.is_unfollowed {
+        ctx.note(Note::Written {
+            marks,
+            changed: effect.output.changed.clone(),
+            is_unfollowed: effect.is_unfollowed,
+        });
+    }
+}
+
 impl RingNode {
     /// Starts one read for each partition, and for each run of token ranges that have the same replicas.
     pub(super) fn read_cells<P: RingHost>(
@@ -75,11 +92,19 @@ impl RingNode {
     }
 
     fn by_replicas(&self, selection: &Selection) -> Vec<Selection> {
-        let Selection::Tokens { table, tokens, spans } = selection else { return vec![selection.clone()] };
+        let Selection::Tokens { table, tokens, spans, filter } = selection else {
+            return vec![selection.clone()];
+        };
         let (keys, ring) = (&self.settings.keys, self.view.ring());
         let (mut parts, mut start) = (Vec::new(), *tokens.start());
-        let mut part =
-            |tokens| parts.push(Selection::Tokens { table: *table, tokens, spans: Rc::clone(spans) });
+        let mut part = |tokens| {
+            parts.push(Selection::Tokens {
+                table: *table,
+                tokens,
+                spans: Rc::clone(spans),
+                filter: filter.clone(),
+            })
+        };
         let (first, last) = keys_of(selection, keys).into_inner();
         for key in first..last {
             let (end, next) = (keys.token(key), ring.replicas(keys.token(key + 1)));
@@ -110,8 +135,9 @@ impl RingNode {
     ) {
         let Some(running) = self.statements.running.get_mut(&statement) else { return };
         if let Row::Cells(fragment) = row {
-            running.work.rows_examined += fragment.rows();
-            if running.work.rows_examined > ROWS_EXAMINED_MAX {
+            running.work.rows_examined += fragment.rows_examined;
+            running.rows_returned += fragment.rows();
+            if running.rows_returned > ROWS_EXAMINED_MAX {
                 let message = format!(
                     "The statement reads more than {ROWS_EXAMINED_MAX} rows. Restrict its primary key"
                 );
@@ -135,6 +161,7 @@ impl RingNode {
     pub(super) fn write_effect<P: RingHost>(&mut self, statement: StatementNumber, ctx: &mut Context<P>) {
         let settings = Rc::clone(&self.settings);
         let Some(running) = self.statements.running.get_mut(&statement) else { return };
+        note_written(running, &settings.keys, ctx);
         let writes = by_key(&running.effect.update, &settings.keys);
         let mut counts = BTreeMap::<KeyId, Vec<Increment>>::new();
         running.work.entries_written += running.effect.update.rows() + running.effect.increments.len() as u64;

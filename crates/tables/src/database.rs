@@ -1,0 +1,252 @@
+//! The tables of all stores of one design, as a run and its observers see them.
+
+use crate::outline::Outline;
+use crate::request::{Bound, Invocation, Step};
+use crate::schema::{Schema, Store};
+use crate::trial::{Races, Rival, Trial};
+use faultline_cells::fragment::{Fragment, TableId};
+use faultline_cells::row::ColumnId;
+use faultline_rows::answer::{Changed, SqlError};
+use faultline_rows::key::{IndexId, Key};
+use faultline_rows::splitter::Syntax;
+use faultline_rows::store;
+use faultline_rows::value::Row;
+use std::fmt;
+use std::ops::RangeInclusive;
+use std::rc::Rc;
+
+/// The texts from which a database is made.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Source {
+    pub stores: Vec<StoreSource>,
+    /// The name and the texts of each request. It has no texts if it does not consist of statements.
+    pub requests: Vec<(String, Vec<String>)>,
+    pub detail: Detail,
+}
+
+/// How many rows are generated.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Detail {
+    /// A few, for whoever wants only the schema and the plans.
+    Least,
+    #[default]
+    Run,
+    /// Up to ten times as many as in a run, but only in the tables that the requests need.
+    Most,
+}
+
+/// A SQL database or a ring with tables.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StoreSource {
+    /// Its index among the design's parts.
+    pub part: usize,
+    pub store: Store,
+    pub syntax: Syntax,
+    /// The statements that create and fill its tables.
+    pub tables: String,
+    /// The keyspace IDs of each shard at the start.
+    pub shards: Vec<RangeInclusive<u32>>,
+    /// Whether a ring's grace period is so short that a run can see expired cells being purged.
+    pub purges: bool,
+    /// The kinds of data whose source of truth it is. A table has the kind of its name, or else the first.
+    pub kinds: Vec<DataKind>,
+}
+
+/// What the wires of a design do with the rows of one kind of data.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct DataKind {
+    pub index: usize,
+    pub name: String,
+    pub is_cached: bool,
+    /// Whether a queue or a log takes its writes in place of the store.
+    pub is_queued: bool,
+    /// The stores in which workers write its copies and the entries of its global indexes.
+    pub copied_by_workers_in: Vec<usize>,
+}
+
+impl StoreSource {
+    /// Creates the only store of a design, which its users reach directly.
+    pub fn alone(
+        store: Store,
+        syntax: Syntax,
+        tables: &str,
+        shards: Vec<RangeInclusive<u32>>,
+    ) -> StoreSource {
+        StoreSource {
+            part: 0,
+            store,
+            syntax,
+            tables: tables.to_string(),
+            shards,
+            purges: false,
+            kinds: vec![DataKind::default()],
+        }
+    }
+
+    /// Creates a ring that is the only store of a design.
+    pub fn ring(tables: &str) -> StoreSource {
+        StoreSource::alone(Store::Ring, Syntax::Cql, tables, even_shards(1))
+    }
+}
+
+/// Divides the keyspace IDs evenly among some shards.
+pub fn even_shards(count: u32) -> Vec<RangeInclusive<u32>> {
+    let start = |shard: u32| (u64::from(shard) << 32) / u64::from(count);
+    (0..count).map(|shard| start(shard) as u32..=(start(shard + 1) - 1) as u32).collect()
+}
+
+/// Why a [`Source`] cannot be used.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SourceError {
+    pub place: Place,
+    /// The line in that text, from 1.
+    pub line: usize,
+    pub message: String,
+    pub kind: ErrorKind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// The tables of the store with this part.
+    Tables(usize),
+    /// A request and one of its texts.
+    Request(usize, usize),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ErrorKind {
+    /// The text is wrong, or uses syntax that is not supported.
+    Invalid,
+    /// A ring refuses the statement.
+    Refused,
+    /// A ring would accept the statement only with `ALLOW FILTERING`.
+    NeedsFiltering,
+}
+
+/// The function that makes a database. A program without SQL need not contain it.
+pub type Open = fn(&Source) -> Result<Rc<dyn Database>, SourceError>;
+
+/// One kind of statement or clause in a store's tables that has no effect.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Skipped {
+    pub part: usize,
+    pub what: String,
+    /// The line where it first occurs.
+    pub line: usize,
+    pub count: usize,
+}
+
+/// A unique or foreign key that no shard can check alone.
+#[derive(Clone, Debug, PartialEq)]
+pub struct UncheckedKey {
+    pub table: String,
+    pub columns: Vec<String>,
+    /// The table that a foreign key refers to. `None` for a unique key.
+    pub parent: Option<String>,
+    /// A query for the duplicates or the orphans.
+    pub rule: String,
+}
+
+/// The rows that a query has found.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Found {
+    pub columns: Vec<String>,
+    pub rows: Vec<Row>,
+}
+
+/// A row as it was written, or `None` if it was deleted, under the key of its [mark](Key::mark).
+pub type Written = (Key, Option<Row>);
+
+/// A query that must find no rows. It sees the rows of all shards as those of one server, and takes no locks.
+pub trait Rule {
+    /// Returns whether each row that it finds depends on one table row alone.
+    fn is_about_single_rows(&self) -> bool;
+
+    /// Returns whether it reads the table of a mark.
+    fn reads(&self, mark: &Key) -> bool;
+
+    /// Returns the `ALTER TABLE` that makes a server refuse what the rule finds, if a `UNIQUE` or a `CHECK` can.
+    fn constraint(&self) -> Option<String>;
+
+    /// Runs it on written rows, which lie over the initial ones if `has_initial_rows`.
+    fn find(&self, written: &[Written], has_initial_rows: bool) -> Result<Found, SqlError>;
+}
+
+/// Who keeps a copy up to date.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Copier {
+    /// Whoever has sent the write.
+    Caller,
+    /// The workers that are wired to the store with this part.
+    Workers(usize),
+}
+
+pub trait Database: fmt::Debug {
+    fn source(&self) -> &Source;
+
+    fn schema(&self) -> &Schema;
+
+    /// Returns the place in the schema of the table that stores know by an id.
+    fn table_of(&self, id: IndexId) -> Option<usize>;
+
+    /// Returns the schema and the rows with which a shard of a SQL database begins.
+    fn initial(&self, part: usize, range: RangeInclusive<u32>) -> Option<store::Store>;
+
+    /// Returns the cells with which a ring begins: those of each token range, and then its schema.
+    fn initial_cells(&self, part: usize) -> Option<Rc<[Rc<Fragment>]>>;
+
+    /// Returns the columns of a ring's table by which checkers follow its rows: one for each group of columns that
+    /// the requests always write together.
+    fn followed(&self, table: TableId) -> &[ColumnId];
+
+    /// Returns the steps of a request, or `None` if it does not consist of statements.
+    fn steps(&self, request: usize) -> Option<&[Step]>;
+
+    /// Draws a request's arguments. `serial` is unique among all requests of a run, and makes new keys. A hot request
+    /// gets the first row of each table.
+    fn invoke(&self, request: usize, seed: u64, serial: u64, is_hot: bool) -> Option<Invocation>;
+
+    /// Returns the statements that bring the copies of some rows up to date.
+    fn upkeep(&self, changes: &[Changed], by: Copier) -> Vec<Bound>;
+
+    /// Returns the keys under which caches keep a changed row, each with its table.
+    fn cache_keys(&self, change: &Changed) -> Vec<(usize, Key)>;
+
+    /// Returns the key by which [`lags`](Database::lags) asks for a row, if it is the source of any copy.
+    fn source_key(&self, table: IndexId, row: &Row) -> Option<Key>;
+
+    /// Returns whether a row has a copy that differs from its source. `written` gives a source row's last version,
+    /// or `None` if it was never written.
+    fn lags(&self, table: IndexId, row: &Row, written: &mut dyn FnMut(&Key) -> Option<Option<Row>>) -> bool;
+
+    /// Returns how a ring's cells differ from those that it began with, as rows for a [rule](Rule::find).
+    fn written_cells(&self, part: usize, ranges: &[Rc<Fragment>], now_us: i64) -> Vec<Written>;
+
+    /// Returns the outline of a statement, even if a ring refuses it, with the text of each parameter.
+    fn outline(&self, text: &str) -> Option<(Outline, Vec<String>)>;
+
+    /// Returns how a request reads its tables, as a trial without figures.
+    fn plan(&self, request: usize) -> Result<Trial, SqlError>;
+
+    /// Runs a request on the initial rows.
+    fn trial(&self, request: usize) -> Result<Trial, SqlError>;
+
+    /// Runs a request for two callers, on the initial rows and in the order that is worst for them.
+    fn race(&self, request: usize, rival: &Rival) -> Races;
+
+    fn rule(&self, query: &str) -> Result<Rc<dyn Rule>, SqlError>;
+
+    /// Returns a name such as `tickets/17` for a row.
+    fn row_name(&self, mark: &Key, row: Option<&Row>) -> String;
+
+    /// Returns the divisor by which the largest tables were made smaller.
+    fn scale(&self) -> u64;
+
+    fn skipped(&self) -> &[Skipped];
+
+    /// Returns a rule that all copies and global indexes agree with their tables, if there are any.
+    fn copy_rule(&self) -> Option<String>;
+
+    /// Returns the keys of sharded databases that only each shard checks.
+    fn unchecked_keys(&self) -> Vec<UncheckedKey>;
+}
