@@ -339,7 +339,7 @@ impl PromiseStatus {
             Promise::OnePrimary => {
                 counted(run.writes_of_deposed(), |count| text!("promise.found.late", count))
             }
-            Promise::StoresAgree if let Some(query) = run.database().and_then(|own| own.copy_rule()) => {
+            Promise::StoresAgree if let Some(query) = deciding_copy_rule(run) => {
                 crate::rules::index_status(run, &query)
             }
             Promise::StoresAgree => match (copies(), run.diverged_rows().unwrap_or(0)) {
@@ -572,4 +572,16 @@ fn linearizable(run: &ClusterRun) -> PromiseStatus {
         (0, Some(_), stale) => counted(stale, |count| text!("promise.found.stale", count)),
         _ => PromiseStatus { at, ..counted(violated, |count| text!("promise.found.no-order", count)) },
     }
+}
+
+/// Returns the rule about the copies in tables, unless it holds and the design has further copies to check.
+fn deciding_copy_rule(run: &ClusterRun) -> Option<String> {
+    let (database, design) = (run.database()?, &run.blueprint().design);
+    let is_other_copy = |part: usize| {
+        let kind = design.kind_of(part);
+        let has_tables = database.source().stores.iter().any(|own| own.part == part);
+        kind.is_index() || kind.is_sink() || design.is_store(part) && !has_tables
+    };
+    let has_others = (0..design.parts.len()).any(is_other_copy);
+    database.copy_rule().filter(|rule| !has_others || run.rows_found_by(rule) != Some(0))
 }
