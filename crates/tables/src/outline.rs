@@ -138,10 +138,4 @@ impl Outline {
             }
         }
     }
-
-    /// Returns the columns that the statement tests, returns or sorts by.
-    pub fn columns_read(&self) -> impl Iterator<Item = ColumnId> {
-        let items = self.returned.iter().map(|(_, item)| item).chain(self.order.iter().map(|(item, _)| item));
-        items.filter_map(Item::column).chain(self.conditions.iter().map(|own| own.column))
-    }
 }

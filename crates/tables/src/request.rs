@@ -39,8 +39,6 @@ pub struct Target {
     pub is_queued: bool,
     /// Whether its caller has copies to write after it.
     pub has_upkeep: bool,
-    /// Whether it reads a copy or the entries of a global index.
-    pub reads_copies: bool,
 }
 
 /// A parsed statement with parameters. `arguments` has a value for each parameter of its request.

@@ -30,9 +30,8 @@ pub struct Table {
     pub syntax: Syntax,
     /// The index of the kind of data whose wires carry its rows. `None` if no wire leads to its store.
     pub kind: Option<usize>,
-    /// The declared number of rows, and the number that a run begins with.
+    /// The declared number of rows.
     pub rows: u64,
-    pub simulated_rows: u64,
     /// The size of one copy of the declared rows and their index entries.
     pub bytes: f64,
     /// Whether it holds the entries of a global index.

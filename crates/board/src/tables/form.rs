@@ -51,7 +51,6 @@ pub fn with_new_table(schema: &Schema, &StoreSource { part, store, syntax, .. }:
         syntax,
         kind: None,
         rows: DEFAULT_ROWS,
-        simulated_rows: 0,
         bytes: 0.0,
         is_index: false,
         columns: vec![new_column("id".to_string(), "BIGINT"), new_column("name".to_string(), "TEXT")],

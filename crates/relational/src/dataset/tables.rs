@@ -348,7 +348,6 @@ fn summary(
         syntax: store.source.syntax,
         kind: kind_of(&store.source, kind_name).map(|kind| kind.index),
         rows,
-        simulated_rows: domains.rows.get(&table.id).map_or(0, |rows| rows.len() as u64),
         // A global index is counted with its table.
         bytes: if table.is_index { 0.0 } else { rows as f64 * f64::from(bytes_per_row(table)) },
         is_index: table.is_index,

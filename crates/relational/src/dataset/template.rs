@@ -117,12 +117,6 @@ impl Template {
             .copied()
             .or_else(|| tables.outline.tables.iter().position(|own| own.part == part))
             .unwrap_or(0);
-        let is_copy =
-            |column: faultline_tables::schema::ColumnId| tables.outline.column(column).copy.is_some();
-        let has_entries = |own: &usize| {
-            tables.copies.table_copy(*own).is_some()
-                || tables.schema.tables[*own].global_indexes().next().is_some()
-        };
         let target = Target {
             table,
             part,
@@ -134,12 +128,6 @@ impl Template {
             },
             is_queued: first.is_write() && tables.kind(table).is_some_and(|kind| kind.is_queued),
             has_upkeep: outlines.iter().any(|own| super::upkeep::is_needed_after(tables, own)),
-            reads_copies: !first.is_write()
-                && (first.tables.iter().any(has_entries)
-                    || first
-                        .columns_read()
-                        .filter(|own| own.column < tables.outline.tables[own.table].columns.len())
-                        .any(is_copy)),
         };
         let key =
             first.tables.first().and_then(|own| first.fixed(*own, &tables.outline.tables[*own].shard_key));
