@@ -65,7 +65,7 @@ fn filled_stores(design: &Design, workload: &WorkloadSection) -> Vec<StoreSource
 /// Returns whether a design's tables have a global index or a reference table, or copy each other's data. Without the engine, any tables may.
 pub fn has_copies(design: &Design, workload: &WorkloadSection) -> bool {
     let source =
-        Source { stores: filled_stores(design, workload), requests: Vec::new(), detail: Detail::Least };
+        Source { stores: filled_stores(design, workload), requests: Vec::new(), detail: Detail::Schema };
     !source.stores.is_empty()
         && ENGINE.get().is_none_or(|open| {
             open(&source).is_ok_and(|own| own.copy_rule().is_some() || own.has_reference_copies())
@@ -73,10 +73,6 @@ pub fn has_copies(design: &Design, workload: &WorkloadSection) -> bool {
 }
 
 /// Makes a design's database. Returns `None` if it has no tables, or the engine is not loaded.
-pub fn open(design: &Design, scenario: &Scenario) -> Option<Result<Rc<dyn Database>, SourceError>> {
-    open_with(design, scenario, Detail::Run)
-}
-
 pub(crate) fn open_with(
     design: &Design,
     scenario: &Scenario,
@@ -96,7 +92,7 @@ pub(crate) fn open_with(
 
 /// Returns the database of a design of a valid scenario, if it has tables.
 pub fn of_design(design: &Design, scenario: &Scenario) -> Option<Rc<dyn Database>> {
-    let opened =
-        crate::tables::has_tables(design).then(|| open(design, scenario).expect("the engine is loaded"));
+    let opened = crate::tables::has_tables(design)
+        .then(|| open_with(design, scenario, Detail::Run).expect("the engine is loaded"));
     opened.map(|own| own.expect("the tables are valid"))
 }

@@ -30,7 +30,9 @@ pub struct Source {
 /// How many rows are generated.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Detail {
-    /// A few, for whoever wants only the schema and the plans.
+    /// Next to none, for whoever wants only the schema, the steps of requests, and the errors in both.
+    Schema,
+    /// A few, which are enough for plans.
     Least,
     #[default]
     Run,
@@ -241,10 +243,6 @@ pub trait Database: fmt::Debug {
     /// Returns the columns of a ring's table by which checkers follow its rows: one for each group of columns that
     /// the requests always write together.
     fn followed(&self, table: TableId) -> &[ColumnId];
-
-    /// Returns whether the checkers can follow one row in several parts: by its columns on a ring, or by its copies
-    /// in a reference table.
-    fn has_split_rows(&self) -> bool;
 
     /// Returns whether a reference table has copies on several shards.
     fn has_reference_copies(&self) -> bool {

@@ -194,7 +194,7 @@ impl DesignModel {
                 ..own.clone()
             };
             let stores = database.source().stores.iter().map(printed).collect();
-            open(&Source { stores, requests: Vec::new(), detail: Detail::Least })
+            open(&Source { stores, requests: Vec::new(), detail: Detail::Schema })
                 .is_ok_and(|again| again.declarations() == database.declarations())
         };
         *self.can_rewrite.get_or_init(|| self.database().is_none_or(reads_back))

@@ -30,7 +30,8 @@ pub const DEFAULT_ROWS: u64 = 100_000;
 /// Most generated rows of one table, and of all tables beyond the least size of each.
 const ROWS_MAX: u64 = 20_000;
 const ALL_ROWS_MAX: u64 = 100_000;
-/// The rows of a table of which only the schema is wanted.
+/// The rows of a table of which only the schema is wanted, and of one whose plans are.
+const SCHEMA_ROWS: u64 = 10;
 const LEAST_ROWS: u64 = 200;
 /// How often a row that breaks a check is drawn again.
 const TRIES_MAX: u64 = 30;
@@ -102,8 +103,15 @@ pub(super) fn complete(
     };
     let is_full = source.detail == Detail::Most && fits(&10);
     let mut divisors = (0..16).flat_map(|power| [1, 2, 5].map(|digit| digit * 10_u64.pow(power)));
+    // Whether an inserted row has its parent can depend on how many are generated.
+    let has_generated_parent = |(table, links): (&Rc<Table>, &Vec<Reference>)| {
+        filled.contains(&table.id) && links.iter().any(|link| declared(&link.parent) > 0)
+    };
+    let is_sample = matches!(source.detail, Detail::Schema | Detail::Least)
+        && !schema.tables.iter().zip(&parents).any(has_generated_parent);
     let (divisor, floor) = match source.detail {
-        Detail::Least => (u64::MAX, LEAST_ROWS),
+        Detail::Schema if is_sample => (u64::MAX, SCHEMA_ROWS),
+        Detail::Least if is_sample => (u64::MAX, LEAST_ROWS),
         _ => (
             divisors.find(|own| is_full || fits(own)).unwrap_or(u64::MAX),
             (ALL_ROWS_MAX / 2 / sizes.len().max(1) as u64).clamp(10, 1_000),
@@ -162,7 +170,7 @@ pub(super) fn complete(
             sources: (schema, &before),
         };
         let made = generator.add_to(&mut script.store, &given, &mut executor).map_err(located)?;
-        if made < count && originals[place].is_none() && source.detail != Detail::Least {
+        if made < count && originals[place].is_none() && !is_sample {
             script.part = part;
             script.skip(
                 line,
@@ -176,8 +184,8 @@ pub(super) fn complete(
         let declared = originals[place].map_or(size.rows, |copy| declared_rows[copy.source]);
         let (factor, rows) =
             (if count == 0 { 1.0 } else { declared as f64 / count as f64 }, rows_in(&script.store, table.id));
-        declared_rows[place] = given.len() as u64
-            + if source.detail == Detail::Least { declared } else { (made as f64 * factor).round() as u64 };
+        declared_rows[place] =
+            given.len() as u64 + if is_sample { declared } else { (made as f64 * factor).round() as u64 };
         if factor > 1.0 {
             let of_column = |column| {
                 // A column of a composite key has lost as many of its values as the parent's column.

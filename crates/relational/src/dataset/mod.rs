@@ -210,12 +210,6 @@ impl Database for Dataset {
             .unwrap_or_default()
     }
 
-    fn has_split_rows(&self) -> bool {
-        let rings = self.shared.tables.stores.iter().flat_map(|own| &own.ring);
-        self.has_reference_copies()
-            || rings.flat_map(|ring| &ring.twins).any(|(shape, _)| self.followed(shape.id).len() > 1)
-    }
-
     fn declarations(&self) -> BTreeSet<String> {
         declarations::of(&self.shared.tables)
     }

@@ -155,7 +155,7 @@ impl Design {
         let mut requests: Vec<Request> = if workload.requests.is_empty() || scenario.script.is_some() {
             Vec::from([false, true].map(|is_write| self.plain_request(scenario, &mixes, is_write)))
         } else {
-            let database = crate::database::open_with(self, scenario, Detail::Least).and_then(Result::ok);
+            let database = crate::database::open_with(self, scenario, Detail::Schema).and_then(Result::ok);
             let named = |(place, (name, request)): (usize, (&String, &RequestSection))| match database
                 .as_deref()
                 .and_then(|own| statement_accesses(own, place))

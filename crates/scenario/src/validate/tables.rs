@@ -3,7 +3,7 @@
 use super::requests::first_services;
 use super::{Checked, part_path};
 use crate::ScenarioError;
-use crate::database::{has_tables, open};
+use crate::database::{has_tables, open_with};
 use crate::design::{Content, Design};
 use crate::kind::Kind;
 use crate::promise::Promise;
@@ -11,7 +11,7 @@ use crate::schema::{Scenario, VersionsMode};
 use crate::script::Script;
 use crate::tables::{StoreTables, TABLES_CHARS_MAX, statements_of, stores_of};
 use faultline_setting::{entries, shortened};
-use faultline_tables::database::{Database, Place, SourceError};
+use faultline_tables::database::{Database, Detail, Place, SourceError};
 use faultline_tables::request::{Step, is_one_call};
 use faultline_tables::schema::Table;
 use faultline_texts_core::text;
@@ -71,7 +71,7 @@ impl Checker<'_> {
                 text!("refusal.statement", problem = problem.trim_end_matches(['.', '。'])),
             ));
         }
-        let Some(opened) = open(self.design, self.scenario) else { return Ok(()) };
+        let Some(opened) = open_with(self.design, self.scenario, Detail::Schema) else { return Ok(()) };
         let database = opened.map_err(|error| self.located(&error))?;
         for (index, (name, texts)) in database.source().requests.iter().enumerate() {
             if let Some(steps) = database.steps(index) {
