@@ -467,7 +467,7 @@ impl Process for Role {
         stream: &mut Stream,
     ) -> SimDuration {
         match (self, message) {
-            (Role::Ring(node), message) => ring_service(node, from, message, stream),
+            (Role::Ring(node), message) => ring_service(node, (from, message), waited, stream),
             (Role::QueryProxy(proxy), Message::Request(_) | Message::Statement(_)) => {
                 proxy.service_time(stream) + encryption(proxy.settings(), message)
             }
@@ -554,7 +554,12 @@ fn encryption(settings: &SqlSettings, message: &Message) -> SimDuration {
     settings.encryption.of_message(|| message.bytes())
 }
 
-fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut Stream) -> SimDuration {
+fn ring_service(
+    node: &RingNode,
+    (from, message): (NodeId, &Message),
+    waited: SimDuration,
+    stream: &mut Stream,
+) -> SimDuration {
     let settings = node.settings();
     let encryption = &settings.encryption;
     let service = match message {
@@ -563,7 +568,7 @@ fn ring_service(node: &RingNode, from: NodeId, message: &Message, stream: &mut S
         | Message::Steps(_)
         | Message::Statement(_)
         | Message::Ring(RingMessage::Forward { .. }) => settings.coordinator_service.sample(stream),
-        Message::Ring(RingMessage::Cells(message)) => node.cell_service(message, stream),
+        Message::Ring(RingMessage::Cells(message)) => node.cell_service(message, waited, stream),
         Message::Ring(RingMessage::Prepare { .. }) => settings.read_service.sample(stream),
         Message::Ring(RingMessage::Propose { .. } | RingMessage::StoreBatch { .. }) => {
             settings.write_service.sample(stream) + encryption.per_io

@@ -185,6 +185,9 @@ impl Connection {
                 (Code::SERIALIZATION, "could not serialize access: a concurrent transaction is in conflict with this one; run it again".to_string())
             }
             Refusal::LockTimeOut => (Code::LOCKED, "lock wait timeout: another transaction has held a lock for too long".to_string()),
+            Refusal::StatementTimeOut => {
+                (Code::CANCELLED, "statement timeout: the server has cancelled it, because it examines too many rows; EXPLAIN shows its plan".to_string())
+            }
             Refusal::Failed(reason) => (Code::CONNECTION, reason),
             Refusal::Unknown(reason) => (Code::UNKNOWN_OUTCOME, reason),
         };

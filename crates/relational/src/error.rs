@@ -67,6 +67,7 @@ impl Code {
     pub const NO_TRANSACTION: Code = Code("42000", "25P01");
     pub const FAILED_TRANSACTION: Code = Code("25000", "25P02");
     pub const NO_SAVEPOINT: Code = Code("42000", "3B001");
+    pub const CANCELLED: Code = Code("70100", "57014");
     pub const LOCKED: Code = Code("HY000", "55P03");
     pub const DEADLOCK: Code = Code("40001", "40P01");
     pub const SERIALIZATION: Code = Code("40001", "40001");

@@ -141,6 +141,8 @@ pub enum Refusal {
     Deadlock,
     SerializationFailure,
     LockTimeOut,
+    /// It has examined rows until its time was up.
+    StatementTimeOut,
     /// It had no effect, for this reason.
     Failed(String),
     /// It may have taken effect.

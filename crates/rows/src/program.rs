@@ -42,6 +42,8 @@ pub struct Session {
     pub last_insert_id: i64,
     /// The id in the [marks](crate::store::Mark) of the rows that it writes. Zero if no checker follows the statement.
     pub write_id: u64,
+    /// Whether it is a console's, for whose statements a server has time-outs of their own.
+    pub is_typed: bool,
 }
 
 /// Why a program did not finish.

@@ -184,6 +184,10 @@ pub struct Transactions {
     pub across_shards: AcrossShards,
     /// How long a PostgreSQL statement waits for a lock before it checks for a deadlock.
     pub deadlock_timeout: SimDuration,
+    /// How long a console's statement may work or wait for a lock, like a session's `statement_timeout`.
+    pub typed_timeout: SimDuration,
+    /// The `deadlock_timeout` of a console's session.
+    pub typed_deadlock_timeout: SimDuration,
     /// Whether PostgreSQL reads a small table by a sequential scan, and so locks all of it.
     pub scans_small_table: bool,
     /// Time without a statement after which a transaction is rolled back.

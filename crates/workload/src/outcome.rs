@@ -93,6 +93,8 @@ pub enum Cause {
     ConstraintViolated,
     /// A SQL statement has failed for another reason of its own, such as a division by zero.
     StatementFailed,
+    /// A server has cancelled a SQL statement that needed more time than its session allows.
+    StatementCancelled,
 }
 
 impl Cause {

@@ -21,6 +21,8 @@ use std::rc::Rc;
 
 /// The `deadlock_timeout` with which the reference interleavings of transactions were recorded on PostgreSQL.
 const SCRIPTED_DEADLOCK_TIMEOUT_MS: f64 = 20.0;
+/// A server ends a console's statement after this share of its callers' time-out, so that they hear why.
+const TYPED_TIMEOUT_SHARE: f64 = 0.8;
 
 /// Maximum number of queries in flight at a query proxy.
 const QUERY_PROXY_IN_FLIGHT_MAX: usize = 16_384;
@@ -173,6 +175,7 @@ fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
     // A script awaits the check before its next step, so every client that waits for a lock would time out.
     let outlasts_step =
         plan.scenario.script.is_some() && section.deadlock_timeout_ms >= plan.scenario.workload.timeout_ms;
+    let typed_timeout_ms = TYPED_TIMEOUT_SHARE * plan.scenario.workload.timeout_ms.min(sql.proxy_timeout_ms);
     is_needed.then(|| Transactions {
         engine: match sql.engine {
             DatabaseEngine::Mysql => Engine::MySql,
@@ -189,6 +192,12 @@ fn transactions(plan: &Plan, sql: &SqlSection) -> Option<Transactions> {
             SCRIPTED_DEADLOCK_TIMEOUT_MS
         } else {
             section.deadlock_timeout_ms
+        }),
+        typed_timeout: ms(typed_timeout_ms),
+        typed_deadlock_timeout: ms(if section.deadlock_timeout_ms < typed_timeout_ms {
+            section.deadlock_timeout_ms
+        } else {
+            SCRIPTED_DEADLOCK_TIMEOUT_MS
         }),
         scans_small_table: section.predicate_locks == PredicateLocks::SmallTable,
         idle_timeout: ms(section.idle_timeout_ms),

@@ -7,7 +7,7 @@
 use super::simulation::Simulation;
 use super::sql_history::TypedEnd;
 use crate::message::Control;
-use faultline_cells::statement::wall_clock_us;
+use faultline_cells::statement::{refusal, wall_clock_us};
 use faultline_engine::random::mix;
 use faultline_engine::{NodeId, SimTime};
 use faultline_measure::cause::describe;
@@ -24,7 +24,7 @@ use std::rc::Rc;
 
 /// The number of a console's clients.
 pub const CLIENTS: u8 = 2;
-/// Most statements of one client in a run. Further ones are left out.
+/// Most statements of one client in a run. The next one fails, and says that further ones are not sent.
 pub const STATEMENTS_MAX: usize = 5_000;
 
 /// One typed statement, and what has become of it.
@@ -86,6 +86,7 @@ pub fn refusal_of(outcome: Outcome, can_change: bool, describe: impl Fn(Cause) -
         Outcome::Failed(Cause::Deadlock) => Refusal::Deadlock,
         Outcome::Failed(Cause::SerializationFailure) => Refusal::SerializationFailure,
         Outcome::Failed(Cause::RowLocked) => Refusal::LockTimeOut,
+        Outcome::Failed(Cause::StatementCancelled) => Refusal::StatementTimeOut,
         Outcome::Unknown(cause) if can_change => {
             Refusal::Unknown(format!("{}; the statement may or may not have taken effect", describe(cause)))
         }
@@ -173,7 +174,7 @@ impl Simulation {
             self.console = nodes.iter().cycle().take(CLIENTS.into()).map(connect).collect();
         }
         let Some(own) = self.console.get_mut(usize::from(client)) else { return };
-        let texts = own.connection.split(text).into_iter().take(STATEMENTS_MAX - own.exchanges.len());
+        let texts = own.connection.split(text).into_iter().take(STATEMENTS_MAX + 1 - own.exchanges.len());
         own.exchanges.extend(texts.map(|text| Rc::new(Exchange { text, ..Exchange::default() })));
         self.advance_console();
     }
@@ -207,6 +208,12 @@ impl Simulation {
         client.exchanges.get(client.current)?;
         let (now, seed) = (self.world.now(), mix(number << 32 | client.current as u64));
         client.exchange().began = Some(now);
+        if client.current == STATEMENTS_MAX {
+            let message = format!(
+                "a client sends at most {STATEMENTS_MAX} statements in a run, so this one and all later ones are not sent; rewind or restart the run"
+            );
+            return Some(Ok(Next::Done(Err(refusal(message)))));
+        }
         let now_us = wall_clock_us(self.world.body(client.node).local_time(now));
         Some(Ok(client.connection.start(&client.exchanges[client.current].text, now_us, seed)))
     }

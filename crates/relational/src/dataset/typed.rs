@@ -273,7 +273,7 @@ impl Prepared for Typed {
     fn call(&self, arguments: &Row, session: Session) -> Call {
         match (&self.settings, &self.template) {
             (Settings::Sql(call), template) => {
-                let session = Session { write_id: session.write_id, ..call.session };
+                let session = Session { write_id: session.write_id, is_typed: true, ..call.session };
                 match template.as_ref().filter(|_| self.target.is_cached) {
                     Some(whole_row) => whole_row.call(arguments, session),
                     None => Call::Sql(Rc::new(program::Call { session, ..call.clone() })),

@@ -97,3 +97,82 @@ fn on_postgresql_a_statement_waits_too_and_a_failed_transaction_commits_nothing(
     assert_eq!(run.send(0, "SELECT views FROM videos WHERE id = 1").rows, [["20"]]);
     assert_eq!(run.send(0, "BEGIN; COMMIT").state, Done);
 }
+
+#[test]
+fn postgresql_reports_the_deadlock_of_two_clients_before_they_time_out() {
+    let mut run = Run::of_store("database", json!({ "engine": "postgresql" }));
+    run.send(0, "BEGIN; UPDATE videos SET views = 1 WHERE id = 1");
+    run.send(1, "BEGIN; UPDATE videos SET views = 2 WHERE id = 2");
+    run.send(0, "UPDATE videos SET views = 1 WHERE id = 2");
+    run.send(1, "UPDATE videos SET views = 2 WHERE id = 1");
+    let [ada, bob] = [0, 1].map(|client| run.last(client));
+    // Ada has waited longer, so her check comes first.
+    assert_eq!((ada.state, bob.state), (Failed, Done), "{ada:?} {bob:?}");
+    assert!(ada.details.contains(&"SQLSTATE 40P01".to_string()), "{ada:?}");
+}
+
+#[test]
+fn a_lock_wait_ends_with_the_servers_error_and_writes_nothing() {
+    for shards in [1, 2] {
+        let mut run = Run::of_store("database", json!({ "hash_shards": shards }));
+        run.send(0, "BEGIN; UPDATE videos SET views = 1 WHERE id = 1");
+        run.send(1, "UPDATE videos SET views = 2 WHERE id = 1");
+        run.wait(3_000);
+        assert!(run.last(1).summary.starts_with("lock wait timeout"), "{:?}", run.last(1));
+        run.send(0, "COMMIT");
+        assert_eq!(run.send(1, "SELECT views FROM videos WHERE id = 1").rows, [["1"]]);
+    }
+}
+
+const HUGE: &str = "CREATE TABLE videos (id BIGINT PRIMARY KEY, title TEXT, views BIGINT); -- 900M rows";
+
+#[test]
+fn a_server_cancels_a_statement_that_would_work_for_minutes() {
+    for shards in [1, 4] {
+        let mut run = Run::of_store("database", json!({ "hash_shards": shards, "tables": HUGE }));
+        let before = run.send(0, "SELECT views FROM videos WHERE id = 7").rows;
+        for text in [
+            "SELECT SUM(views) FROM videos",
+            "SELECT MAX(title) FROM videos",
+            "UPDATE videos SET views = -1 WHERE id + 0 = 7",
+        ] {
+            let answer = run.send(0, text);
+            assert!(answer.summary.starts_with("statement timeout"), "{shards} {answer:?}");
+        }
+        assert_eq!(run.send(0, "SELECT views FROM videos WHERE id = 7").rows, before);
+    }
+}
+
+#[test]
+fn a_ring_answers_again_soon_after_a_scan_has_timed_out() {
+    let mut run = Run::of_store("ring", json!({ "tables": HUGE }));
+    assert_eq!(run.send(0, "SELECT id FROM videos WHERE views = -1 ALLOW FILTERING").state, Failed);
+    run.wait(1_000);
+    assert_eq!(run.send(0, "SELECT id FROM videos WHERE id = 7").rows, [["7"]]);
+}
+
+#[test]
+fn a_client_is_told_that_it_has_used_up_its_statements() {
+    let mut run = Run::of_store("database", json!({}));
+    for _ in 0..5 {
+        assert_eq!(run.send(0, &"COMMIT;".repeat(1_000)).state, Done);
+    }
+    let refused = run.send(0, "DELETE FROM videos; DELETE FROM videos");
+    assert!(refused.state == Failed && refused.summary.contains("at most 5000"), "{refused:?}");
+    assert_eq!(run.send(1, "SELECT COUNT(*) FROM videos").rows, [["2"]]);
+}
+
+#[test]
+fn shards_say_what_they_cannot_do_alone() {
+    let tables =
+        "CREATE TABLE videos (id BIGINT PRIMARY KEY AUTO_INCREMENT, title VARCHAR(9) UNIQUE, views INT);
+        INSERT INTO videos VALUES (1, 'Cats', 0); CREATE GLOBAL INDEX by_views ON videos (views)";
+    let mut run = Run::of_store("database", json!({ "hash_shards": 4, "tables": tables }));
+    let details = Vec::from_iter(
+        (0..4).flat_map(|own| run.send(0, &format!("INSERT INTO videos (title) VALUES ('{own}')")).details),
+    );
+    assert!(details.contains(&"shard 1 keeps the sequence of ids".to_string()), "{details:?}");
+    assert_eq!(run.view().note.unwrap(), "Each shard checks UNIQUE (title) only among its own rows.");
+    let plan = run.send(0, "EXPLAIN SELECT title FROM videos WHERE views = 3").rows;
+    assert!(plan[0][0].starts_with("Read the global index by_views"), "{plan:?}");
+}

@@ -9,6 +9,7 @@ use super::{ENTRIES_PER_ROW_WRITE, MySql, QUERY_TIME_MAX};
 use crate::binlog::{CommitStep, Entry, Logged};
 use crate::event::{SqlHost, SqlToken};
 use crate::message::{Routed, SqlMessage};
+use crate::settings::Transactions;
 use crate::shard_map::KeyRange;
 use faultline_engine::custody::{Effect, Report, Write};
 use faultline_engine::{Context, NodeId, SimDuration, Ticket};
@@ -30,6 +31,8 @@ use std::rc::Rc;
 pub(super) struct Program {
     pub call: Rc<Call>,
     answer: Option<Rc<Answer>>,
+    /// Whether its time-out ends before its work does.
+    is_cancelled: bool,
 }
 
 /// A statement that writes more entries than this has its pages at hand, and the further ones are cheaper. Illustrative.
@@ -51,7 +54,7 @@ fn row_of<'c>(changes: &'c [Change], mark: &Key) -> Option<&'c Row> {
 
 impl Program {
     pub fn of(call: Rc<Call>) -> Rc<Program> {
-        Rc::new(Program { call, answer: None })
+        Rc::new(Program { call, answer: None, is_cancelled: false })
     }
 
     /// Returns the answer to send with a response. One whose commit has failed gets none.
@@ -188,13 +191,17 @@ impl MySql {
             }
         }
         let Work { rows_examined, entries_written, .. } = answer.work;
-        let program = query
-            .program
-            .as_ref()
-            .map(|program| Rc::new(Program { call: Rc::clone(&program.call), answer: Some(answer) }));
-        let evaluating = (PendingQuery { program, ..query }, id);
+        let limit = self.typed_timeouts(&query).map_or(QUERY_TIME_MAX, |own| own.typed_timeout);
+        let evaluating = |is_cancelled: bool| {
+            let answered = |own: &Rc<Program>| Program {
+                call: Rc::clone(&own.call),
+                answer: Some(answer),
+                is_cancelled,
+            };
+            (PendingQuery { program: query.program.as_ref().map(answered).map(Rc::new), ..query }, id)
+        };
         if rows_examined.max(entries_written) <= 1 {
-            return self.finish_program(evaluating, ctx);
+            return self.finish_program(evaluating(false), ctx);
         }
         let services = &self.settings.services;
         let reading = services.row.sample(ctx.random()).0.saturating_mul(rows_examined);
@@ -202,16 +209,23 @@ impl MySql {
             (services.write.sample(ctx.random()).0, entries_written.min(ENTRIES_BEFORE_BULK));
         let writing = (write / ENTRIES_PER_ROW_WRITE * first.saturating_sub(1))
             .saturating_add((write / BULK_ENTRIES_PER_ROW_WRITE).saturating_mul(entries_written - first));
-        match self.evaluating.insert(ctx.monotonic(), evaluating) {
-            Ok(operation) => ctx.submit_work(
-                SimDuration(reading.saturating_add(writing)).min(QUERY_TIME_MAX),
-                SqlToken::Evaluated { operation },
-            ),
-            Err((query, id)) => {
-                self.refuse(&query, Cause::Overloaded, ctx);
-                id.into_iter().for_each(|id| self.roll_back(id, Cause::Overloaded, ctx));
-            }
+        let needed = SimDuration(reading.saturating_add(writing));
+        match self.evaluating.insert(ctx.monotonic(), evaluating(needed > limit)) {
+            Ok(operation) => ctx.submit_work(needed.min(limit), SqlToken::Evaluated { operation }),
+            Err(evaluating) => self.cancel(evaluating, Cause::Overloaded, ctx),
         }
+    }
+
+    /// Returns the settings with the time-outs of a query, if it is a console's.
+    pub(super) fn typed_timeouts(&self, query: &PendingQuery) -> Option<Transactions> {
+        self.settings
+            .transactions
+            .filter(|_| query.program.as_ref().is_some_and(|own| own.call.session.is_typed))
+    }
+
+    fn cancel<P: SqlHost>(&mut self, (query, id): Evaluating, cause: Cause, ctx: &mut Context<P>) {
+        self.refuse(&query, cause, ctx);
+        id.into_iter().for_each(|id| self.roll_back(id, cause, ctx));
     }
 
     pub(super) fn evaluated<P: SqlHost>(&mut self, operation: Ticket, ctx: &mut Context<P>) {
@@ -224,6 +238,9 @@ impl MySql {
         let served_by = if self.is_primary() { ServedBy::Primary } else { ServedBy::Replica };
         let response = Response { served_by, ..Response::ok(query.request.id, Versioned::default(), 0) };
         match id {
+            _ if query.program.as_ref().is_some_and(|own| own.is_cancelled) => {
+                self.cancel((query, id), Cause::StatementCancelled, ctx)
+            }
             Some(id) if self.state_of(id) != Some(State::Active) => {
                 self.refuse(&query, Cause::TransactionLost, ctx)
             }

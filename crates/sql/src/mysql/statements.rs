@@ -199,8 +199,9 @@ impl MySql {
 
     fn begin_wait<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
         let Some(chosen) = self.settings.transactions else { return };
-        let (timeout, queue_max) =
-            (self.settings.storage.lock_wait_timeout, self.settings.storage.row_queue_max as usize);
+        let (typed, queue_max) = (self.typed_timeouts_of(id), self.settings.storage.row_queue_max as usize);
+        let timeout = self.lock_wait_timeout(typed);
+        let deadlock_timeout = typed.map_or(chosen.deadlock_timeout, |own| own.typed_deadlock_timeout);
         let (Transactions { sessions, manager, .. }, now) = (self.transactions(), ctx.monotonic());
         let is_crowded = sessions.len() > queue_max;
         let statement = sessions.get_mut(&id).and_then(|session| session.statement.as_mut());
@@ -213,18 +214,27 @@ impl MySql {
         }
         statement.waits_since.get_or_insert(now);
         if chosen.engine == Engine::PostgreSql {
-            statement.check_at = Some(now + chosen.deadlock_timeout);
-            ctx.set_timer(chosen.deadlock_timeout, SqlTimer::LockWait { transaction: id });
+            statement.check_at = Some(now + deadlock_timeout);
+            ctx.set_timer(deadlock_timeout, SqlTimer::LockWait { transaction: id });
         }
         // The sweep catches longer time-outs, so that no timer stays queued for long.
-        if timeout < SWEEP_EVERY {
+        if timeout < SWEEP_EVERY || typed.is_some() {
             ctx.set_timer(timeout, SqlTimer::LockWait { transaction: id });
         }
     }
 
+    /// Returns the settings with the time-outs of a transaction's current statement, if that is a console's.
+    fn typed_timeouts_of(&self, id: TransactionId) -> Option<crate::settings::Transactions> {
+        self.typed_timeouts(&self.transactions.as_ref()?.sessions.get(&id)?.statement.as_ref()?.query)
+    }
+
+    fn lock_wait_timeout(&self, typed: Option<crate::settings::Transactions>) -> SimDuration {
+        typed.iter().map(|own| own.typed_timeout).fold(self.settings.storage.lock_wait_timeout, Ord::min)
+    }
+
     /// Rolls back a transaction whose lock wait has timed out, or runs its deadlock check if that is due.
     pub(super) fn check_wait<P: SqlHost>(&mut self, id: TransactionId, ctx: &mut Context<P>) {
-        let (now, timeout) = (ctx.monotonic(), self.settings.storage.lock_wait_timeout);
+        let (now, timeout) = (ctx.monotonic(), self.lock_wait_timeout(self.typed_timeouts_of(id)));
         let Some(transactions) = &mut self.transactions else { return };
         let Some(statement) =
             transactions.sessions.get_mut(&id).and_then(|session| session.statement.as_mut())

@@ -14,6 +14,8 @@ fn open(across_shards: AcrossShards) -> Cluster {
         isolation: Isolation::RepeatableRead,
         across_shards,
         deadlock_timeout: ms(1_000),
+        typed_timeout: SimDuration::from_ms(800),
+        typed_deadlock_timeout: SimDuration::from_ms(20),
         scans_small_table: false,
         idle_timeout: ms(10_000),
         resolve_after: ms(1_000),

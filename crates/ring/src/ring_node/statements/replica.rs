@@ -99,8 +99,14 @@ impl RingNode {
         inspect(call, &Vec::from_iter(self.cells(medium).map(|(_, cells)| cells)), now_us)
     }
 
-    /// Returns the CPU time that a message takes.
-    pub fn cell_service(&self, message: &CellMessage, stream: &mut Stream) -> SimDuration {
+    /// Returns the CPU time that a message takes. As in Cassandra, a replica stops reading rows once the request has timed
+    /// out, so that its coordinator ignores the reply.
+    pub fn cell_service(
+        &self,
+        message: &CellMessage,
+        waited: SimDuration,
+        stream: &mut Stream,
+    ) -> SimDuration {
         let settings = &self.settings;
         match message {
             CellMessage::Read { selection, .. } | CellMessage::Prepare { selection, .. } => {
@@ -109,7 +115,8 @@ impl RingNode {
                     .sample(stream)
                     .0
                     .saturating_mul(self.select(selection).rows_examined);
-                settings.read_service.sample(stream) + SimDuration(rows)
+                settings.read_service.sample(stream)
+                    + SimDuration(rows.min(settings.request_timeout.0.saturating_sub(waited.0)))
             }
             CellMessage::Count { .. } => settings.read_service.sample(stream),
             CellMessage::StoreBatch { .. } | CellMessage::Schema { .. } | CellMessage::Propose { .. } => {
