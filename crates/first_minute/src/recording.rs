@@ -76,6 +76,9 @@ impl Recording {
 fn give(session: &mut Session, timed: &TimedCommand) -> Result<(), String> {
     let command = match (timed.sql.clone(), timed.fault.clone()) {
         (Some(text), None) => Command::Sql { client: 0, text },
+        (None, Some(fault)) if !session.state().has_target(&fault) => {
+            return Err("no design has a node that this fault names".to_string());
+        }
         (None, Some(fault)) => Command::Begin { fault, for_ms: None },
         _ => return Err("write either `sql` or `do`".to_string()),
     };

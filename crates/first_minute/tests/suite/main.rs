@@ -58,6 +58,7 @@ fn a_mistake_is_named_with_its_place() {
             "\"table\": \"films\"",
             "step 1: the design `Asynchronous replication` has no table `films`",
         ),
+        ("\"db-mysql-1-1\", \"ring-ring-1\"", "\"db-9\"", "command 2: no design has a node"),
         ("Quorum ring", "Ring", "step 6: the scenario has no design `Ring`"),
         ("\"from_ms\": 2150", "\"from_ms\": 2151", "step 2: `until_ms` must be"),
         ("\"at_ms\": 2160", "\"at_ms\": 1", "`commands` must be in the order"),
