@@ -79,7 +79,8 @@ function timeWhenPressable(name) {
 
 for (const [where, hash, isNewcomer, press] of [
   ["the first minute", "", true, "Save a video"],
-  ["the playground", "#/s/video-views", false, "Crash a node"],
+  ["the playground", "#/s/videos", false, "Crash a node"],
+  ["a scenario without tables", "#/s/video-views", false, "Crash a node"],
   ["a scenario's address", "#/s/with-a-cache", false, "Crash a node"],
 ]) {
   test(`on a slow connection a fault can be pressed within 10 s in ${where}`, long, async (context) => {

@@ -5,7 +5,7 @@ import { readFile } from "node:fs/promises";
 import { after, before, test } from "node:test";
 
 import { fromMenu } from "./controls.mjs";
-import { launchBrowser, openPage, playUntil, settings, withCores } from "./harness.mjs";
+import { launchBrowser, long, openPage, playUntil, settings, withCores } from "./harness.mjs";
 import { illegible } from "./legibility.mjs";
 
 const LAPTOP = { viewport: { width: 1280, height: 720 } };
@@ -53,6 +53,24 @@ test("a key has a value on each replica, a typed one only a home, and a partitio
 
   await page.reload();
   await sql.locator(".key-why", { hasText: "“<zebras>” sorts into N–Z, so shard 2 stores it. Sorting begins" }).waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("the ring names the node that it suspects, and a film is of the latest fault", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, screen: LAPTOP });
+  const { page } = opened;
+  await playUntil(opened, 1);
+  await press(page, "Spike the load");
+  await press(page, "Break it");
+  await playUntil(opened, 6);
+  await press(page, "Crash a node");
+  await press(page, "Break it");
+  await page.locator(".picture text", { hasText: /suspects Node \d/ }).first().waitFor({ timeout: 90_000 });
+  await press(page, "Pause");
+  await fromMenu(page, /^Save/);
+  await press(page, "A film of the fault (GIF)");
+  assert.ok(Number(await page.getByRole("textbox", { name: "From second" }).inputValue()) >= 4);
   opened.assertNoProblems();
   await opened.close();
 });

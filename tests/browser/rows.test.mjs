@@ -140,3 +140,34 @@ test("the board keeps its statements through a reload, and their film shows rows
   opened.assertNoProblems();
   await opened.close();
 });
+
+test("what Ada has typed stays hers when Bob joins", long, async () => {
+  const opened = await open("videos");
+  const { page } = opened;
+  await editor(page).click();
+  await page.keyboard.insertText("SELECT 1");
+  await page.getByRole("button", { name: "Add a second client" }).click();
+  await page.getByRole("textbox", { name: "Statement of Bob" }).waitFor();
+  assert.equal(await page.getByRole("textbox", { name: "Statement of Ada" }).innerText(), "SELECT 1");
+  assert.doesNotMatch(await editor(page, "Bob").innerText(), /SELECT/);
+  opened.assertNoProblems();
+  await opened.close();
+});
+
+test("a lesson's task is solved by typing SQL", long, async () => {
+  const opened = await openPage(browser, { url: `${settings.url}#/learn/choosing-a-shard-key`, screen: LAPTOP });
+  const { page } = opened;
+  const task = page.getByRole("region", { name: /^Select the orders of the customers 3 to 5/ });
+  const finish = () => page.getByRole("slider").first().press("End");
+  await send(page, "SELECT * FROM orders WHERE customer_id BETWEEN 3 AND 5 ORDER BY id");
+  await answer(page, "all 4 shards");
+  await finish();
+  await task.locator("li.missing", { hasText: "It asks fewer than 4 shards" }).waitFor();
+  await page.getByRole("button", { name: /^Go back to/ }).click();
+  await send(page, "SELECT * FROM orders WHERE customer_id IN (3, 4, 5) ORDER BY id");
+  await answer(page, /7 rows.*shards \d/s);
+  await finish();
+  await task.getByText("A hash does not keep neighbouring values together").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});

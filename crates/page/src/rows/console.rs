@@ -14,7 +14,7 @@ impl Rows {
         let clients = 0..1 + usize::from(self.has_second_client);
         html! {
             <div class="consoles">
-                { for clients.map(|client| self.console(props, view, client)) }
+                <>{ for clients.map(|client| self.console(props, view, client)) }</>
                 <script type="module" src={site::address("lab-editor.js")}></script>
             </div>
         }
@@ -25,7 +25,7 @@ impl Rows {
         let own = view.clients.get(client).unwrap_or(&nobody);
         let is_locked = matches!(props.used_by, Use::Figure { is_locked: true, .. });
         html! {
-            <div class="console" role="group" aria-label={text!("console.of", client = name)}>
+            <div key={client} class="console" role="group" aria-label={text!("console.of", client = name)}>
                 <p class="console-name">
                     <b class={format!("k{client}")}>{ name }</b>
                     if own.is_in_transaction { <span class="console-open">{ if own.has_failed { text!("console.failed-transaction") } else { text!("console.in-transaction") } }</span> }
