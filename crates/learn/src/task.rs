@@ -118,7 +118,9 @@ impl Task {
         let mut rows: Vec<ChecklistRow> = Vec::new();
         for (sentence, (condition, percent)) in self.checklist.iter().zip(conditions) {
             match rows.last_mut().filter(|_| sentence.is_empty()) {
-                Some(row) => row.holds &= condition.holds,
+                // The measured value is right, and would seem to be the reason.
+                Some(row) if row.holds && !condition.holds => (row.holds, row.measured) = (false, None),
+                Some(_) => {}
                 None => rows.push(ChecklistRow {
                     sentence,
                     measured: percent
