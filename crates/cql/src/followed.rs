@@ -1,7 +1,7 @@
 //! Chooses the columns by which checkers follow the rows of a ring.
 //!
-//! Columns that the requests of a scenario always write together have the same history, so one stands for all. In a table
-//! whose rows are given, each column is followed, because a console can write any of them.
+//! Each column is followed, because a console can write any of them. In a generated table into which requests insert, that
+//! would use up the checkers' rows several times as fast. There, one column stands for all that are always written together.
 
 use crate::catalog::{Catalog, Column, Role, Table};
 use crate::syntax::{Action, Operator, Term, Write};
@@ -77,9 +77,11 @@ impl Followed {
             let history =
                 |name: Option<&String>| Vec::from_iter(own.iter().map(|write| writes_to(write, table, name)));
             let values = || table.columns.iter().filter(|column| !column.is_key());
-            let is_given = has_given_rows(table.id);
-            let group_of =
-                |column: &Column| (column.role, history(Some(&column.name)), is_given.then_some(column.id));
+            let grows = own.iter().any(|write| matches!(write.action, Action::Insert(_)));
+            let is_by_column = has_given_rows(table.id) || !grows;
+            let group_of = |column: &Column| {
+                (column.role, history(Some(&column.name)), is_by_column.then_some(column.id))
+            };
             let mut groups = BTreeMap::new();
             for column in values().filter(|own| !own.kind.is_multi_cell() && own.kind != Type::Counter) {
                 groups.entry(group_of(column)).or_insert(column.id);

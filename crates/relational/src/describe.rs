@@ -5,6 +5,7 @@ use crate::error::{Result, refuse};
 use crate::execute::Executor;
 use crate::plan::{Combination, JoinKind, Plan, Scan};
 use crate::planner::Planner;
+use crate::planner::reach::{Reach, reach, routed_scans};
 use crate::schema::{Placement, Table};
 use faultline_rows::answer::Output;
 use faultline_rows::value::Value;
@@ -127,11 +128,19 @@ fn explain(plan: &Plan, mut depth: usize, executor: &Executor, lines: &mut Vec<S
             "Recursive union".to_string()
         }
         Plan::Combine(combine) => format!("{:?}", combine.combination),
-        Plan::Remote(remote) => format!(
-            "Ask up to {} of {} shards",
-            executor.shards_for(remote).len(),
-            executor.planner().shards.map_or(1, <[_]>::len)
-        ),
+        Plan::Remote(remote) => {
+            let all = executor.planner().shards.map_or(1, <[_]>::len);
+            let index = |(scan, conditions): (&Scan, Vec<_>)| match reach(scan, &conditions) {
+                Reach::Lookup(place) => Some(scan.table.indexes[place].name.clone()),
+                _ => None,
+            };
+            match routed_scans(remote).into_iter().find_map(index).filter(|_| all > 1) {
+                Some(index) => {
+                    format!("Read the global index {index}, and ask those of the {all} shards that it names")
+                }
+                None => format!("Ask up to {} of {all} shards", executor.shards_for(remote).len()),
+            }
+        }
         Plan::Filter { .. } => "Filter".to_string(),
         Plan::Aggregate { .. } => "Aggregate".to_string(),
         Plan::Window { .. } => "Window".to_string(),

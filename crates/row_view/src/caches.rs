@@ -54,7 +54,7 @@ pub fn groups(table: &Table, rows: &[ChosenRow]) -> Option<Group> {
     let card = |node: NodeId| NodeCard {
         title: String::new(),
         node: node.0,
-        state: table.trouble_of(node).unwrap_or_default().to_string(),
+        state: table.trouble_of(node).unwrap_or_default(),
         is_primary: false,
         is_hurt: table.trouble_of(node).is_some(),
         rows: rows.iter().filter_map(|row| cached(table, node, row)).collect(),

@@ -113,6 +113,9 @@ fn add_output(shown: &mut ShownStatement, run: &ClusterRun, exchange: &Exchange,
     }
     let Work { rows_examined, .. } = exchange.work;
     shown.details.extend(source(run, exchange, output));
+    // Without this, the insert of one row would ask two shards for no visible reason.
+    let has_asked_sequence = output.generated_id.is_some() && exchange.work.shards.count_ones() > 1;
+    shown.details.extend(has_asked_sequence.then(|| text!("console.sequence").to_string()));
     shown
         .details
         .extend((rows_examined > 1).then(|| text!("console.examined", count = whole(rows_examined))));

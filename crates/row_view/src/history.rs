@@ -1,7 +1,9 @@
 //! Tells who has written a row and with which statements, and why a write is lost.
 
+use crate::console::client_name;
 use crate::table::{ChosenRow, Table, shortened};
 use crate::view::{History, HistoryEvent};
+use faultline_cluster::console::Exchange;
 use faultline_cluster::sql_history::RowWrite;
 use faultline_ledger::loss::LossCause;
 use faultline_measure::written::whole;
@@ -42,6 +44,28 @@ pub fn latest_typed_loss(table: &Table, rows: &[ChosenRow]) -> Option<String> {
     Some(why_lost(table, write, table.loss_of(write)?))
 }
 
+/// Returns the console's writes to a ring's row that the checkers do not follow, the oldest first.
+fn unfollowed_writes(table: &Table, row: &ChosenRow) -> Vec<HistoryEvent> {
+    let event = |client: usize, exchange: &Exchange| {
+        let (Some((at, Ok(output))), Some((key, _))) = (&exchange.result, &exchange.named_row) else {
+            return None;
+        };
+        let is_known = exchange.written.iter().any(|mark| table.has(mark));
+        (output.columns.is_none() && !is_known && table.row_key(key) == row.key).then(|| HistoryEvent {
+            at_ns: Some(at.0),
+            text: text!("rows.history.written", client = client_name(client)),
+            statements: vec![exchange.text.clone()],
+            is_lost: false,
+        })
+    };
+    let clients = table.run.console().iter().enumerate();
+    let mut all = Vec::from_iter(
+        clients.flat_map(|(client, own)| own.exchanges.iter().filter_map(move |own| event(client, own))),
+    );
+    all.sort_by_key(|own| own.at_ns);
+    all
+}
+
 pub fn of(table: &Table, row: &ChosenRow, is_deleted: bool) -> History {
     // A write comes once for each column on a ring, and twice in a two-phase commit.
     let mut writes: Vec<(&RowWrite, Option<(&RowWrite, LossCause)>)> = Vec::new();
@@ -69,6 +93,13 @@ pub fn of(table: &Table, row: &ChosenRow, is_deleted: bool) -> History {
         events.push(HistoryEvent { at_ns: Some(write.at.0), text, statements, is_lost: false });
         events.extend(loss.map(|(write, cause)| note(why_lost(table, write, cause), true)));
     }
+    let unfollowed = unfollowed_writes(table, row);
+    let is_all_followed = unfollowed.is_empty();
+    for event in unfollowed.into_iter().rev().take(WRITES_MAX).rev() {
+        let place = events.iter().position(|own| own.at_ns > event.at_ns).unwrap_or(events.len());
+        events.insert(place, event);
+    }
+    events.extend((!is_all_followed).then(|| note(text!("rows.history.unchecked").to_string(), false)));
     if is_deleted && is_ring {
         events.push(note(text!("rows.history.tombstone").to_string(), false));
     } else if events.is_empty() {

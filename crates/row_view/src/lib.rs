@@ -26,7 +26,7 @@ use faultline_engine::SimTime;
 use faultline_measure::written::whole;
 use faultline_session::Session;
 use faultline_tables::schema::Store;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use table::Table;
 
 /// Most columns of a card.
@@ -69,6 +69,12 @@ pub fn view(session: &Session, cluster: u8, question: &Question) -> Option<RowsV
     };
     let is_scaled =
         database.scale() > 1 && !table.outline.has_given_rows && table.initial_rows() < table.outline.rows;
+    let scale = is_scaled.then(|| {
+        text!("rows.scaled", declared = whole(table.outline.rows), rows = whole(table.initial_rows()))
+    });
+    let keys = database.unchecked_keys().into_iter();
+    let unique = keys.filter(|key| key.parent.is_none() && key.table == table.outline.name);
+    let unique = unique.map(|key| text!("rows.unique-per-shard", columns = key.columns.join(separator())));
     Some(RowsView {
         cluster,
         time_ns: session.now().0,
@@ -77,9 +83,7 @@ pub fn view(session: &Session, cluster: u8, question: &Question) -> Option<RowsV
         is_ring,
         columns,
         groups,
-        note: is_scaled.then(|| {
-            text!("rows.scaled", declared = whole(table.outline.rows), rows = whole(table.initial_rows()))
-        }),
+        note: scale.into_iter().chain(unique).reduce(|all, next| all + " " + &next),
         loss: history::latest_typed_loss(&table, &shown),
         history,
         clients: console::clients(run),

@@ -179,7 +179,7 @@ impl Ring<'_> {
         NodeCard {
             title: String::new(),
             node: node.0,
-            state: trouble.unwrap_or_default().to_string(),
+            state: trouble.clone().unwrap_or_default(),
             is_primary: false,
             is_hurt: trouble.is_some(),
             rows: rows.iter().flat_map(|(row, merged)| self.row(node, row, merged.as_ref())).collect(),

@@ -147,7 +147,7 @@ impl<'r> Shard<'r> {
         NodeCard {
             title: String::new(),
             node: node.0,
-            state: Vec::from_iter(role.into_iter().chain(trouble.map(String::from))).join(separator()),
+            state: Vec::from_iter(role.into_iter().chain(trouble.clone())).join(separator()),
             is_primary: self.primary == Some(node),
             is_hurt: trouble.is_some(),
             rows: rows.iter().map(|row| self.row((node, store), row)).collect(),

@@ -140,15 +140,28 @@ impl<'r> Table<'r> {
     }
 
     /// Returns the words for a node that is down, paused or cut off.
-    pub fn trouble_of(&self, node: NodeId) -> Option<&'static str> {
+    pub fn trouble_of(&self, node: NodeId) -> Option<String> {
         let body = self.run.world().body(node);
         let all = [
             (body.is_starting(), text!("rows.node.starting")),
             (body.is_down(), text!("rows.node.down")),
             (body.is_paused(), text!("rows.node.paused")),
-            (self.run.is_cut_off(node), text!("rows.node.cut-off")),
         ];
-        all.into_iter().find_map(|(holds, words)| holds.then_some(words))
+        all.into_iter()
+            .find_map(|(holds, words)| holds.then(|| words.to_string()))
+            .or_else(|| self.cut_of(node))
+    }
+
+    /// Says from whom a node is cut off, so that the cards show the sides of a partition.
+    fn cut_of(&self, node: NodeId) -> Option<String> {
+        let (parted, store) = (self.run.cut_off_from(node), self.run.store(self.outline.part).nodes);
+        let peers = Vec::from_iter(parted.iter().filter(|own| store.contains(own)));
+        Some(match peers[..] {
+            _ if parted.is_empty() => return None,
+            [] => text!("rows.node.cut-off-from-callers").to_string(),
+            [peer] => text!("rows.node.cut-off-from", node = self.name_of(*peer)),
+            _ => text!("rows.node.cut-off-from-many", count = peers.len(), others = store.len() - 1),
+        })
     }
 
     /// Returns one node's copy of a row. Without values, it shows the row's key.

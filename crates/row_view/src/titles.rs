@@ -7,10 +7,11 @@ use faultline_session::titles::Titles;
 impl RowsView {
     pub fn with_titles(mut self, layout: &Layout) -> RowsView {
         let nodes = layout.clusters.get(usize::from(self.cluster)).map_or(&[][..], |own| &own.nodes);
+        let titles = Titles::of(layout, Some(self.cluster));
         for card in self.groups.iter_mut().flat_map(|group| &mut group.nodes) {
             card.title = nodes.get(usize::from(card.node)).map(|own| own.title.clone()).unwrap_or_default();
+            card.state = titles.put_into(&card.state);
         }
-        let titles = Titles::of(layout, Some(self.cluster));
         let events = self.history.iter_mut().flat_map(|history| &mut history.events).map(|own| &mut own.text);
         // A server's error message can quote what was typed.
         let statements = self.clients.iter_mut().flat_map(|client| &mut client.statements);

@@ -151,6 +151,11 @@ pub fn correctness(figures: &Figures) -> Correctness {
             text!("question.partly-checked-why").to_string(),
             Tone::Neutral,
         ),
+        (0, None) if figures.checked == Checked::NotAllWrites => (
+            text!("question.partly-checked").to_string(),
+            text!("question.partly-checked-writes").to_string(),
+            Tone::Neutral,
+        ),
         (0, None) if figures.transactions.is_some() => {
             (text!("question.nothing-lost").to_string(), text!("question.no-anomaly").to_string(), Tone::Good)
         }

@@ -220,9 +220,7 @@ fn sentence(figures: &Figures, wrong: Wrong) -> String {
         Wrong::Old | Wrong::Behind if figures.stale_reads > 0 => good(failed) + &was_old(),
         Wrong::Old | Wrong::Behind | Wrong::Rejected | Wrong::Nothing => good(failed),
     };
-    if figures.checked != Checked::All {
-        summary += &text!("ending.unchecked", is_part = figures.checked == Checked::Part);
-    }
+    summary += &figures.checked.reservation();
     if figures.rejected > 0 {
         summary += &text!("ending.rejected", share = self::share(figures.rejected, ended(figures)));
     }

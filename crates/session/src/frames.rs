@@ -153,6 +153,7 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
         answers: lately(run),
         before_fault: before_fault(session, run),
         checked: match &run.blueprint().records {
+            records if records.is_all_judged() && run.has_unfollowed_cells() => Checked::NotAllWrites,
             records if records.is_all_judged() => Checked::All,
             records if records.is_any_judged() => Checked::Part,
             _ => Checked::Nothing,
@@ -196,9 +197,9 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
     };
     figures.answers.usd_per_month = figures.usd_per_month;
     figures.answers.lost = lost(&figures);
-    // The story reports the first stale read at once, and then counts by buckets.
+    // The story reports the first stale read at once, and then counts by buckets. A console marks each one at once.
     let told: u64 = run.buckets().iter().map(|bucket| bucket.counts.stale_reads).sum();
-    if !over && told > 0 {
+    if !over && told > 0 && run.console().is_empty() {
         (figures.answers.stale_reads, figures.stale_reads) = (told, told);
     }
     if over {

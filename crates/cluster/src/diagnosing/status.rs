@@ -24,16 +24,22 @@ pub(crate) fn outage_of(view: ClusterView, node: NodeId) -> Option<Trouble> {
 
 /// Whether a network cut separates a node from a caller or a peer.
 pub(crate) fn is_cut_off(view: ClusterView, node: NodeId) -> bool {
+    cut_off_from(view, node).next().is_some()
+}
+
+/// Returns the callers and peers from which a network cut separates a node.
+pub(crate) fn cut_off_from(view: ClusterView<'_>, node: NodeId) -> impl Iterator<Item = NodeId> {
     // Users ask the nearest region, and do not need the others.
     let has_regions = view.blueprint.design.regions.len() > 1;
-    let is_needed =
-        |peer: NodeId| talks_to(view, peer, node) && !(has_regions && view.node(peer).profile().is_client);
-    let mut cuts =
-        view.world.active_faults().iter().map(|fault| &fault.kind).filter(|kind| kind.is_on_links());
-    cuts.any(|kind| {
-        let is_parted = |peer: &NodeId| *peer != node && (kind.cuts(*peer, node) || kind.cuts(node, *peer));
-        view.world.node_ids().filter(is_parted).any(is_needed)
-    })
+    let is_needed = move |peer: &NodeId| {
+        talks_to(view, *peer, node) && !(has_regions && view.node(*peer).profile().is_client)
+    };
+    let cuts =
+        move || view.world.active_faults().iter().map(|fault| &fault.kind).filter(|kind| kind.is_on_links());
+    let is_parted = move |peer: &NodeId| {
+        *peer != node && cuts().any(|kind| kind.cuts(*peer, node) || kind.cuts(node, *peer))
+    };
+    view.world.node_ids().take_while(move |_| cuts().next().is_some()).filter(is_parted).filter(is_needed)
 }
 
 /// Whether `peer` calls `node`, or is another node of a part whose nodes exchange messages.

@@ -415,4 +415,9 @@ impl ClusterRun {
     pub fn is_cut_off(&self, node: NodeId) -> bool {
         status::is_cut_off(self.view(), node)
     }
+
+    /// Returns those callers and peers.
+    pub fn cut_off_from(&self, node: NodeId) -> Vec<NodeId> {
+        status::cut_off_from(self.view(), node).collect()
+    }
 }

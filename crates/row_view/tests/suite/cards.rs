@@ -3,6 +3,8 @@
 use crate::run::{Run, VIDEOS};
 use faultline_row_view::RowState::*;
 use faultline_row_view::{Question, StatementState};
+use faultline_session::answers::correctness;
+use faultline_session::frames::figures;
 use serde_json::json;
 
 fn lagging() -> Run {
@@ -106,5 +108,37 @@ fn the_initial_rows_are_shown_at_time_zero() {
                 .flat_map(|row| &row.cells)
                 .all(|cell| cell.timestamp.is_none())
         );
+    }
+}
+
+#[test]
+fn the_cards_show_the_sides_of_a_partition() {
+    let mut run = Run::of_store("ring", json!({ "nodes": 3 }));
+    run.begin(json!({ "partition": { "groups": [{ "nodes": ["db-ring-1"] }, { "nodes": ["db-ring-2", "db-ring-3"] }] } }));
+    let states = Vec::from_iter(run.view().groups.remove(0).nodes.into_iter().map(|card| card.state));
+    assert_eq!(states, ["cut off from 2 of 2 nodes", "cut off from db-ring-1", "cut off from db-ring-1"]);
+}
+
+#[test]
+fn a_typed_write_to_a_generated_row_on_a_ring_has_a_history() {
+    let tables =
+        "CREATE TABLE videos (id BIGINT PRIMARY KEY, title TEXT, views BIGINT, tags SET<TEXT>); -- 1000 rows";
+    for (assignment, is_checked) in [("title = 'Cats'", true), ("tags = tags + {'new'}", false)] {
+        let (mut run, text) = (
+            Run::of_store("ring", json!({ "tables": tables })),
+            format!("UPDATE videos SET {assignment} WHERE id = 5"),
+        );
+        run.send(0, &text);
+        let mut rows = run.view().groups.remove(0).nodes.into_iter().flat_map(|card| card.rows);
+        let row = rows.find(|row| row.cells[0].text.as_deref() == Some("5")).map(|row| row.id);
+        let events = faultline_row_view::view(&run.0, 0, &Question { row, ..Question::default() })
+            .unwrap()
+            .history
+            .unwrap()
+            .events;
+        assert_eq!((&*events[0].text, &events[0].statements), ("Written by Ada.", &vec![text]));
+        assert_eq!(events.len(), if is_checked { 1 } else { 2 }, "{events:?}");
+        let headline = correctness(&figures(&run.0, &run.0.clusters()[0])).value;
+        assert_eq!(headline, if is_checked { "Nothing lost" } else { "Partly checked" });
     }
 }

@@ -236,10 +236,7 @@ fn describe_no_harm(session: &Session, run: &ClusterRun, figures: &Figures, caus
     } else {
         text!("explanation.no-harm", is_over)
     };
-    match figures.checked {
-        Checked::All => sentence,
-        checked => sentence + &text!("ending.unchecked", is_part = checked == Checked::Part),
-    }
+    sentence + &figures.checked.reservation()
 }
 
 /// Returns the causes of all harm in a run so far, the most severe effect first.

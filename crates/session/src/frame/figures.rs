@@ -1,6 +1,7 @@
 //! The numbers above the picture of a design.
 
 use super::TransactionFigures;
+use faultline_texts::text;
 use serde::{Deserialize, Serialize};
 
 /// A design's four headline metrics: availability, correctness, latency and cost.
@@ -127,4 +128,17 @@ pub enum Checked {
     All,
     Part,
     Nothing,
+    /// A ring has got a kind of write that they do not follow.
+    NotAllWrites,
+}
+
+impl Checked {
+    /// Returns the sentence that limits a verdict, with a space before it. It is empty if everything was checked.
+    pub fn reservation(self) -> String {
+        match self {
+            Checked::All => String::new(),
+            Checked::Part | Checked::Nothing => text!("ending.unchecked", is_part = self == Checked::Part),
+            Checked::NotAllWrites => text!("ending.unchecked-writes").to_string(),
+        }
+    }
 }
