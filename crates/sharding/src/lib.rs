@@ -20,6 +20,7 @@ pub mod declarations;
 pub mod diagram;
 mod log;
 pub mod markup;
+mod mentions;
 mod options;
 mod preparation;
 mod ring;

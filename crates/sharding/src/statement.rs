@@ -366,6 +366,15 @@ impl Statement {
         self.parts.iter().filter_map(|part| if let Part::Slot(slot) = part { Some(slot) } else { None })
     }
 
+    /// Returns the tokens, with a placeholder for each value.
+    pub fn tokens(&self) -> Vec<Token> {
+        let token = |part: &Part| match part {
+            Part::Token(token) => token.clone(),
+            _ => Token::Placeholder("?".to_string()),
+        };
+        self.parts.iter().map(token).collect()
+    }
+
     /// Returns a text that is equal for statements that differ only in their values, their case and their spacing.
     pub fn fingerprint(&self) -> String {
         let of_part = |part: &Part| match part {

@@ -3,6 +3,7 @@
 use crate::advice::{Format, Unused};
 use crate::columns::Columns;
 use crate::log::{self, Entry};
+use crate::mentions::Mentions;
 use crate::preparation::Preparation;
 use crate::statement::Statement;
 use crate::ties::{Accepted, probe, tied};
@@ -35,6 +36,8 @@ pub struct Query {
     pub text: String,
     pub what_if: WhatIf,
     pub outlines: Vec<Outline>,
+    /// For each outline, the columns that its statement uses besides.
+    pub mentions: Vec<Mentions>,
     /// The tables that it reads or writes, in order.
     pub tables: Vec<usize>,
     pub rows_examined: f64,
@@ -208,12 +211,14 @@ impl Query {
             Ok(_) => (rows_examined > RUN_ROWS_MAX)
                 .then(|| text!("shard.not-run.long", rows = amount(rows_examined))),
         };
+        let mentions = |own: &Accepted| Mentions::new(&own.statement.tokens(), &own.outline, &columns.schema);
         Ok(Query {
             name: String::new(),
             line: entry.statements[0].0,
             calls: entry.calls,
             text,
             outlines: outlines(what_if.database()),
+            mentions: accepted.iter().map(mentions).collect(),
             what_if,
             tables,
             rows_examined,

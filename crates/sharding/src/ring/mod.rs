@@ -34,7 +34,8 @@ pub fn draft(workload: &Workload) -> Ring {
     for query in &workload.queries {
         // A query that cannot be answered must leave no tables behind.
         let (mut draft, before) = (Draft::default(), tables.clone());
-        match query.outlines.iter().try_for_each(|outline| draft.add(outline, &mut tables)) {
+        let mut statements = query.outlines.iter().zip(&query.mentions);
+        match statements.try_for_each(|(outline, mentions)| draft.add(outline, mentions, &mut tables)) {
             Ok(()) => drafts.push((query, draft)),
             Err(reason) => {
                 ring.unanswerable.push(unanswerable(query, reason));

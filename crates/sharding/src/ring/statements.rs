@@ -1,8 +1,9 @@
 //! Rewrites SQL statements as statements that each name their partition.
 
 use super::tables::{Arrangement, Tables, Write, insert};
+use crate::mentions::Mentions;
 use faultline_query::explanation::amount;
-use faultline_tables::outline::{Item, Operand, Operator, Outline, Verb};
+use faultline_tables::outline::{Item, Operator, Outline, Verb};
 use faultline_tables::schema::ColumnId;
 use faultline_texts::text;
 use std::collections::{BTreeMap, BTreeSet};
@@ -23,6 +24,16 @@ pub struct Draft {
 
 /// For each column whose values are known, what follows it in a `WHERE`, such as `= ?`.
 type Known = BTreeMap<ColumnId, String>;
+
+/// What a statement wants of one table's rows.
+#[derive(Default)]
+struct Read {
+    needed: BTreeSet<usize>,
+    /// The columns whose values later statements use.
+    passed: BTreeSet<usize>,
+    /// Whether the application then drops or groups rows, so that the read can have no limit.
+    is_filtered: bool,
+}
 
 /// Returns a statement's pairs of joined columns, in both directions.
 fn joined(outline: &Outline) -> impl Iterator<Item = (ColumnId, ColumnId)> {
@@ -54,8 +65,8 @@ fn conditions(known: &Known, table: usize, columns: &[usize], tables: &Tables) -
         .collect()
 }
 
-/// Returns the columns of a table that a statement returns or sorts by. All are needed if it computes something.
-fn needed_columns(outline: &Outline, table: usize, tables: &Tables) -> BTreeSet<usize> {
+/// Returns the columns of a table that the application needs to finish a statement. All are needed if it computes a result.
+fn needed_columns(outline: &Outline, mentions: &Mentions, table: usize, tables: &Tables) -> BTreeSet<usize> {
     let items =
         || outline.returned.iter().map(|(_, item)| item).chain(outline.order.iter().map(|(item, _)| item));
     if items().any(|item| *item == Item::Computed) {
@@ -64,15 +75,15 @@ fn needed_columns(outline: &Outline, table: usize, tables: &Tables) -> BTreeSet<
     let named = items().filter_map(|item| {
         if let Item::Column(id) | Item::Total(_, Some(id)) = item { Some(id) } else { None }
     });
-    named.filter(|own| own.table == table).map(|own| own.column).collect()
+    named.filter(|own| own.table == table).map(|own| own.column).chain(mentions.of(table)).collect()
 }
 
 impl Draft {
     /// Adds the CQL for a statement, and the tables that it needs. Fails if a ring would have to scan a large table.
-    pub fn add(&mut self, outline: &Outline, tables: &mut Tables) -> Result<(), String> {
+    pub fn add(&mut self, outline: &Outline, mentions: &Mentions, tables: &mut Tables) -> Result<(), String> {
         let mut known = self.known(outline, tables);
         match outline.verb {
-            Verb::Select => self.add_select(outline, &mut known, tables),
+            Verb::Select => self.add_select(outline, mentions, &mut known, tables),
             _ if outline.tables.len() > 1 => Err(text!("shard.ring.cannot.write-join").to_string()),
             Verb::Insert => {
                 let (table, own) = (outline.tables[0], &tables.schema.tables[outline.tables[0]]);
@@ -86,7 +97,7 @@ impl Draft {
                 tables.use_table(table, &[]);
                 Ok(())
             }
-            Verb::Update | Verb::Delete => self.add_change(outline, &mut known, tables),
+            Verb::Update | Verb::Delete => self.add_change(outline, mentions, &mut known, tables),
         }
     }
 
@@ -125,6 +136,7 @@ impl Draft {
     fn add_select(
         &mut self,
         outline: &Outline,
+        mentions: &Mentions,
         known: &mut Known,
         tables: &mut Tables,
     ) -> Result<(), String> {
@@ -137,7 +149,8 @@ impl Draft {
             let rank =
                 |place: &usize| (known_columns(known, open[*place]).is_empty(), rows(open[*place]) as u64);
             let table = open.remove((0..open.len()).min_by_key(rank).unwrap_or(0));
-            let mut needed = needed_columns(outline, table, tables);
+            let needed = needed_columns(outline, mentions, table, tables);
+            let mut read = Read { needed, is_filtered: !mentions.tested.is_empty(), ..Read::default() };
             if known_columns(known, table).is_empty() {
                 self.add_scan(outline, table, tables)?;
                 continue;
@@ -152,26 +165,25 @@ impl Draft {
                     table = tables.columns.schema.tables[table].name
                 ));
             }
-            let mut passed = BTreeSet::new();
             let is_one = unique_key(known, table, tables).is_some_and(|key| {
                 key.into_iter().all(|column| known[&ColumnId { table, column }].starts_with('='))
             });
             for (own, partner) in joined(outline).filter(|(own, _)| own.table == table) {
                 let is_lookup = tables.columns.schema.tables[partner.table].primary_key == [partner.column];
                 if !open.contains(&partner.table) || known.contains_key(&partner) {
-                    needed.insert(own.column);
+                    read.needed.insert(own.column);
                 } else if is_one {
-                    passed.insert(own.column);
+                    read.passed.insert(own.column);
                     known.insert(partner, format!("= :{}", alias(own, tables)));
                 } else if is_lookup
                     && joined(outline).filter(|(own, _)| own.table == partner.table).count() == 1
                 {
                     let filtered = outline.conditions.iter().filter(|own| own.column.table == partner.table);
-                    let mut originals = needed_columns(outline, partner.table, tables);
+                    let mut originals = needed_columns(outline, mentions, partner.table, tables);
                     originals.extend(filtered.map(|own| own.column.column));
                     for column in originals {
                         let is_key = column == partner.column;
-                        needed.insert(if is_key {
+                        read.needed.insert(if is_key {
                             own.column
                         } else {
                             tables.copied_column(own, ColumnId { column, ..partner })
@@ -179,10 +191,10 @@ impl Draft {
                     }
                     open.retain(|other| *other != partner.table);
                 } else {
-                    needed.insert(own.column);
+                    read.needed.insert(own.column);
                 }
             }
-            self.add_read(outline, known, table, (needed, passed), tables);
+            self.add_read(outline, known, table, read, tables);
         }
         self.note_if(
             self.statements.len() > 1 && outline.tables.len() > 1,
@@ -206,13 +218,13 @@ impl Draft {
         Ok(())
     }
 
-    /// Adds the read of one table. It returns the `needed` columns, and the `passed` ones for later statements.
+    /// Adds the read of one table.
     fn add_read(
         &mut self,
         outline: &Outline,
         known: &Known,
         table: usize,
-        (mut needed, passed): (BTreeSet<usize>, BTreeSet<usize>),
+        Read { mut needed, passed, is_filtered }: Read,
         tables: &mut Tables,
     ) {
         let unique = unique_key(known, table, tables);
@@ -253,7 +265,9 @@ impl Draft {
             }
         }
         needed.extend(others.iter().map(|own| own.column.column));
-        let is_exact = others.is_empty() && (order.is_some() || unique.is_some() || outline.order.is_empty());
+        let is_exact = !is_filtered
+            && others.is_empty()
+            && (order.is_some() || unique.is_some() || outline.order.is_empty());
         self.note_if(!is_exact, text!("shard.ring.note.application").to_string());
         let rows = tables.columns.rows(table) / tables.columns.key_values(table, &partition);
         needed.extend((needed.is_empty() && passed.is_empty()).then_some(partition[0]));
@@ -283,6 +297,7 @@ impl Draft {
     fn add_change(
         &mut self,
         outline: &Outline,
+        mentions: &Mentions,
         known: &mut Known,
         tables: &mut Tables,
     ) -> Result<(), String> {
@@ -294,12 +309,8 @@ impl Draft {
         } else if columns.iter().any(|column| own.primary_key.contains(column)) {
             return Err(text!("shard.ring.cannot.key", table = name));
         }
-        let is_number = |column: &usize| {
-            ["bigint", "decimal", "double"].contains(&own.columns[*column].type_name.as_str())
-        };
-        let computed =
-            outline.written.iter().filter(|(column, value)| *value == Operand::Computed && is_number(column));
-        let computed = BTreeSet::from_iter(computed.map(|(column, _)| *column));
+        let returned = outline.returned.iter().filter_map(|(_, item)| Some(item.column()?.column));
+        let needed = BTreeSet::from_iter(mentions.of(table).chain(returned));
         let missing = BTreeSet::from_iter(
             own.primary_key
                 .iter()
@@ -312,11 +323,12 @@ impl Draft {
             text!("shard.ring.note.each-row").to_string(),
         );
         self.note_if(
-            !computed.is_empty() || has_tests && missing.is_empty(),
+            !needed.is_empty() || has_tests && missing.is_empty(),
             text!("shard.ring.note.read-first").to_string(),
         );
-        if !computed.is_empty() || !missing.is_empty() || has_tests {
-            self.add_read(outline, known, table, (computed, missing.clone()), tables);
+        if !needed.is_empty() || !missing.is_empty() || has_tests {
+            let read = Read { needed, passed: missing.clone(), is_filtered: !mentions.tested.is_empty() };
+            self.add_read(outline, known, table, read, tables);
         }
         let found = missing.into_iter().map(|column| ColumnId { table, column });
         known.extend(found.map(|id| (id, format!("= :{}", alias(id, tables)))));

@@ -49,3 +49,25 @@ fn each_query_names_its_partitions_and_lists_the_copies_that_the_simulator_write
         open(&Source { requests: upkeep, ..database.source().clone() }).unwrap();
     }
 }
+
+#[test]
+fn a_copy_has_every_column_that_a_query_uses_in_any_way() {
+    let tables = "CREATE TABLE notes (id BIGINT PRIMARY KEY, owner INT, seen DATETIME, a INT, b INT, body TEXT); -- 9M rows
+                  CREATE VIEW unseen AS SELECT id, owner FROM notes WHERE seen IS NULL;";
+    for (query, columns) in [
+        ("SELECT COUNT(*) FROM notes WHERE owner = ? AND seen IS NULL", "seen"),
+        ("SELECT id FROM notes n WHERE owner = ? AND (n.a = ? OR body LIKE ?) LIMIT 5", "id, a, body"),
+        ("SELECT id FROM notes WHERE owner = ? AND a = b LIMIT 5", "id, a, b"),
+        ("SELECT COUNT(*) AS body FROM notes WHERE owner = ? GROUP BY a HAVING MAX(b) > 3", "a, b"),
+        ("SELECT SUM(a * b) FROM notes WHERE owner = ?", "a, b"),
+        ("SELECT id FROM unseen WHERE owner = ?", "id, owner, seen, a, b, body"),
+        ("UPDATE notes SET a = ?, body = CONCAT(body, b) WHERE owner = ?", "b, body, id AS notes_id"),
+        ("DELETE FROM notes WHERE owner = ? AND seen IS NULL", "seen, id AS notes_id"),
+    ] {
+        let read = advice(tables, query).ring.queries.remove(0).statements.remove(0);
+        assert!(read.starts_with(&format!("SELECT {columns} FROM notes_by_owner ")), "{query}: {read}");
+        assert!(!read.contains("LIMIT"), "{query}: {read}");
+    }
+    let ring = advice(tables, "UPDATE notes SET seen = NOW() WHERE owner = ? AND seen IS NULL").ring;
+    assert_eq!(ring.queries[0].upkeep, ["UPDATE notes_by_owner SET seen = ? WHERE owner = ? AND id = ?"]);
+}
