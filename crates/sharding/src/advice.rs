@@ -14,12 +14,16 @@ pub struct Advice {
     pub format: Format,
     /// The best first.
     pub candidates: Vec<Candidate>,
+    /// The changes that would let more tables be stored together than in the best model by plan.
+    pub tenant: Option<Tenant>,
     pub ring: Ring,
     /// The most frequent first.
     pub queries: Vec<Query>,
     pub unused: Vec<Unused>,
     /// The local indexes that the queries lack. Every candidate has them.
     pub indexes: Vec<String>,
+    /// The references without a foreign key that generated rows follow.
+    pub references: Vec<Reference>,
     /// The tables that queries use, and whose size the schema does not give.
     pub unsized_tables: Vec<String>,
     /// What the text of the tables has that has no effect.
@@ -49,6 +53,15 @@ pub struct Query {
     pub text: String,
     /// Why the runs leave it out. It is planned all the same.
     pub not_run: Option<String>,
+}
+
+/// A column that refers to another by its name or by a join, with the number of values that it gets from there.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Reference {
+    pub table: String,
+    pub column: String,
+    pub values: u64,
+    pub is_skewed: bool,
 }
 
 /// A part of the log that is neither planned nor run.
@@ -96,6 +109,14 @@ pub struct Group {
     pub tables: Vec<String>,
 }
 
+/// The key that most tables have, with those tables, and all changes that their queries need to name it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Tenant {
+    pub key: String,
+    pub tables: Vec<String>,
+    pub changes: Vec<Change>,
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct GlobalIndex {
     pub table: String,
@@ -119,7 +140,7 @@ pub enum ChangeKind {
     AddColumn,
     /// A join does not compare the shard keys of its tables.
     AddToJoin,
-    /// A statement finds rows by an id, without the shard key.
+    /// A statement finds rows by their id or by their parent's, without the shard key.
     AddCondition,
 }
 

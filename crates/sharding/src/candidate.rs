@@ -1,6 +1,6 @@
 //! Describes a model: its keys, its groups of tables, what its queries do, and its weak spots.
 
-use crate::advice::{Candidate, GlobalIndex, Group};
+use crate::advice::{Candidate, GlobalIndex, Group, Tenant};
 use crate::changes::changes;
 use crate::columns::Class;
 use crate::cost::Cost;
@@ -13,9 +13,8 @@ use faultline_tables::schema::ColumnId;
 use faultline_texts::{separator, text};
 use std::collections::BTreeMap;
 
-/// A title names the keys of the groups until they have this share of the work, but at most this many.
+/// A title names one key if its tables have this share of the work. Otherwise it names two, and counts all others.
 const TITLE_SHARE: f64 = 0.8;
-const TITLE_KEYS_MAX: usize = 2;
 /// A key gets a warning if it puts this many times an even share on one shard.
 const IMBALANCE_WARNED: f64 = 1.3;
 
@@ -56,24 +55,17 @@ fn title(search: &Search, model: &Model, groups: &[Tables]) -> String {
     let schema = search.workload.schema();
     let has_primary_key =
         |table: &usize| schema.tables[*table].primary_key.first() == model[*table].shard_key.first();
-    let (all, mut named, mut keys) = (groups.iter().map(|own| own.work).sum::<f64>(), 0.0, Vec::new());
-    for group in groups {
-        if keys.is_empty() || named < TITLE_SHARE * all {
-            named += group.work;
-            keys.push(group.key.as_str());
-        }
-    }
+    let all: f64 = groups.iter().map(|own| own.work).sum();
     let is_default =
         groups.iter().flat_map(|own| &own.members).all(has_primary_key) && *model == search.declared();
-    match keys.len() {
-        0 => text!("shard.title.reference").to_string(),
-        count if count > 1 && is_default => text!("shard.title.primary-keys").to_string(),
-        1..=TITLE_KEYS_MAX => keys.join(" + "),
-        count => text!(
-            "shard.title.more",
-            keys = keys[..TITLE_KEYS_MAX].join(" + "),
-            count = count - TITLE_KEYS_MAX
-        ),
+    match groups {
+        [] => text!("shard.title.reference").to_string(),
+        [first, ..] if first.work >= TITLE_SHARE * all => first.key.clone(),
+        _ if is_default => text!("shard.title.primary-keys").to_string(),
+        all => {
+            let keys = Vec::from_iter(all.iter().take(2).map(|own| own.key.as_str())).join(" + ");
+            if all.len() > 2 { text!("shard.title.more", keys, count = all.len() - 2) } else { keys }
+        }
     }
 }
 
@@ -190,10 +182,22 @@ fn candidate(search: &mut Search, model: &Model) -> Candidate {
     }
 }
 
+/// Describes the way from a model to one that stores most tables by their tenant, if changes to the queries lead there.
+pub fn tenant(search: &mut Search, model: &Model) -> Option<Tenant> {
+    let (model, moved) = search.by_tenant(model)?;
+    let Tables { key, members, .. } =
+        groups(search, &model).into_iter().find(|own| own.members.contains(&moved))?;
+    let tables =
+        Vec::from_iter(members.iter().map(|table| search.workload.schema().tables[*table].name.clone()));
+    let mut changes = changes(search, &model);
+    changes.retain(|own| tables.contains(&own.table) || own.column == key);
+    (!changes.is_empty()).then_some(Tenant { key, tables, changes })
+}
+
 /// Describes the best models. Where two would have the same title, the later one names a table in which it differs.
-pub fn candidates(search: &mut Search) -> Vec<Candidate> {
-    let (models, mut all) = (search.models(), Vec::<Candidate>::new());
-    for model in &models {
+pub fn candidates(search: &mut Search, models: &[Model]) -> Vec<Candidate> {
+    let mut all = Vec::<Candidate>::new();
+    for model in models {
         let mut own = candidate(search, model);
         if let Some(namesake) = all.iter().position(|other| other.title == own.title) {
             let differing = search

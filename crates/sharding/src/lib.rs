@@ -20,8 +20,10 @@ pub mod declarations;
 pub mod diagram;
 mod log;
 pub mod markup;
+mod mentions;
 mod options;
 mod preparation;
+mod references;
 mod ring;
 mod search;
 mod simulation;
@@ -99,6 +101,7 @@ pub fn advise(problem: &Problem) -> Result<Advice, Error> {
     }
     let workload = Workload::read(problem)?;
     let mut search = search::Search::new(&workload, problem.shards);
+    let models = search.models();
     let (rate_per_s, duration_ms) = simulation::pace(&workload, problem.shards, problem.rate_per_s);
     let query = |own: &workload::Query| advice::Query {
         name: own.name.clone(),
@@ -113,11 +116,13 @@ pub fn advise(problem: &Problem) -> Result<Advice, Error> {
         shards: problem.shards,
         engine: if workload.syntax == Syntax::MySql { "mysql" } else { "postgresql" }.to_string(),
         format: workload.format,
-        candidates: candidate::candidates(&mut search),
+        candidates: candidate::candidates(&mut search, &models),
+        tenant: candidate::tenant(&mut search, &models[0]),
         ring: ring::draft(&workload),
         queries: workload.queries.iter().map(query).collect(),
         unused: workload.unused.clone(),
         indexes: workload.preparation.indexes.clone(),
+        references: workload.references.clone(),
         unsized_tables,
         skipped: workload.skipped.clone(),
         rate_per_s,

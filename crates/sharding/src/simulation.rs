@@ -5,10 +5,12 @@
 
 use crate::advice::{Advice, Choice, Query, Run};
 use crate::declarations::without_placements;
+use crate::references::with_values;
 use crate::workload::Workload;
 use faultline_measure::latency::LatencySummary;
 use faultline_measure::load::FULL;
 use faultline_query::cures::followed_by;
+use faultline_rows::splitter::Syntax;
 use faultline_scenario::limits::NAME_CHARS_MAX;
 use faultline_session::Session;
 use faultline_texts::text;
@@ -55,9 +57,10 @@ impl Advice {
 
     /// Returns the text of a design's tables. `schema` is the text that the advice is for.
     pub fn tables(&self, schema: &str, choice: Choice) -> String {
+        let syntax = if self.engine == "mysql" { Syntax::MySql } else { Syntax::PostgreSql };
         match choice {
             Choice::Candidate(place) => followed_by(
-                &without_placements(schema, ""),
+                &with_values(&without_placements(schema, ""), syntax, &self.references),
                 &format!("\n{}", self.candidates[place].statements.join("\n")),
             ),
             Choice::Ring => self.ring.tables.clone(),
@@ -78,13 +81,13 @@ impl Advice {
         sent.map(|own| (own.name.clone(), json!({"share": share(own), "steps": [own.text]}))).collect()
     }
 
-    fn design(&self, schema: &str, choice: Choice, requests: &Map<String, Value>) -> Value {
+    fn design(&self, schema: &str, choice: Choice, is_alone: bool, requests: &Map<String, Value>) -> Value {
         let (tables, nodes) = (self.tables(schema, choice), |each: f64, most: f64| {
             (self.rate_per_s / each).ceil().clamp(2.0, most) as u32
         });
         let store = match choice {
             Choice::Candidate(_) => json!({"database": {
-                "name": "Database", "engine": self.engine, "hash_shards": self.shards,
+                "name": "Database", "engine": self.engine, "hash_shards": self.shards, "replicas": 1,
                 "query_proxies": nodes(REQUESTS_PER_PROXY, 16.0), "transactions": {"across_shards": "two_phase"}, "tables": tables,
             }}),
             Choice::Ring => {
@@ -96,8 +99,10 @@ impl Advice {
         };
         let service =
             json!({"name": "Service", "nodes": nodes(REQUESTS_PER_PROCESS, 64.0), "pool_size": 200});
-        let rank =
-            if let Choice::Candidate(place) = choice { format!("{}. ", place + 1) } else { String::new() };
+        let rank = match choice {
+            Choice::Candidate(place) if !is_alone => format!("{}. ", place + 1),
+            _ => String::new(),
+        };
         let name = String::from_iter((rank + &self.title(choice)).chars().take(NAME_CHARS_MAX));
         json!({"design": {
             "name": name.trim_end(),
@@ -116,7 +121,7 @@ impl Advice {
             "version": 1, "name": "shard-keys", "title": text!("shard.scenario.title"), "question": text!("shard.scenario.question"),
             "duration_ms": SAVED_MS.max(self.duration_ms),
             "workload": {"rate_per_s": (self.rate_per_s * share).round().max(1.0), "keys": 1, "requests": requests},
-            "clusters": Vec::from_iter(choices.iter().map(|choice| self.design(schema, *choice, &requests))),
+            "clusters": Vec::from_iter(choices.iter().map(|choice| self.design(schema, *choice, choices.len() == 1, &requests))),
         })
     }
 

@@ -1,9 +1,11 @@
 //! The queries of a log that the schema can answer, ready to be planned and run.
 
-use crate::advice::{Format, Unused};
+use crate::advice::{Format, Reference, Unused};
 use crate::columns::Columns;
 use crate::log::{self, Entry};
+use crate::mentions::Mentions;
 use crate::preparation::Preparation;
+use crate::references;
 use crate::statement::Statement;
 use crate::ties::{Accepted, probe, tied};
 use crate::{Error, Problem};
@@ -35,6 +37,8 @@ pub struct Query {
     pub text: String,
     pub what_if: WhatIf,
     pub outlines: Vec<Outline>,
+    /// For each outline, the columns that its statement uses besides.
+    pub mentions: Vec<Mentions>,
     /// The tables that it reads or writes, in order.
     pub tables: Vec<usize>,
     pub rows_examined: f64,
@@ -46,6 +50,7 @@ pub struct Workload {
     pub syntax: Syntax,
     pub format: Format,
     pub columns: Columns,
+    pub references: Vec<Reference>,
     pub preparation: Preparation,
     /// The most frequent first.
     pub queries: Vec<Query>,
@@ -73,9 +78,13 @@ fn outlines(database: &dyn Database) -> Vec<Outline> {
     statements.map(|own| own.outline().clone()).collect()
 }
 
-/// Returns whether a statement has tables, and none that holds the entries of a global index.
-fn are_declared(tables: &[usize], schema: &Schema) -> bool {
-    !tables.is_empty() && tables.iter().all(|table| !schema.tables[*table].is_index)
+/// Checks that a statement has tables, and none that holds the entries of a global index.
+fn check_tables(tables: &[usize], schema: &Schema) -> Result<(), String> {
+    match tables.iter().map(|table| &schema.tables[*table]).find(|own| own.is_index) {
+        Some(index) => Err(text!("shard.unused.index", table = index.name)),
+        None if tables.is_empty() => Err(text!("shard.unused.no-table").to_string()),
+        None => Ok(()),
+    }
 }
 
 /// Returns the first form of a statement that the database accepts, or else why it refuses the statement as logged.
@@ -86,10 +95,7 @@ fn accept(database: &dyn Database, logged: &Statement) -> Result<Accepted, Strin
             with_request(database.source(), std::slice::from_ref(&text)).map_err(|error| error.message)?;
         let (outline, parameters) =
             database.outline(&text).unwrap_or_else(|| (outlines(&*opened).swap_remove(0), Vec::new()));
-        let has_tables = are_declared(&outline.tables, database.schema());
-        has_tables
-            .then_some(Accepted { statement, outline, parameters })
-            .ok_or(text!("shard.unused.no-table").to_string())
+        check_tables(&outline.tables, database.schema()).map(|()| Accepted { statement, outline, parameters })
     };
     if let Some(Ok(accepted)) = logged.with_id().map(attempt) {
         return Ok(accepted);
@@ -147,6 +153,22 @@ impl Reading {
     }
 }
 
+/// Returns the references that the text of a database's tables can take, and the database that follows them.
+fn with_references(
+    database: &Rc<dyn Database>,
+    mut all: Vec<Reference>,
+) -> (Vec<Reference>, Rc<dyn Database>) {
+    let store = &database.source().stores[0];
+    let text = references::with_values(&store.tables, store.syntax, &all);
+    let sized = (text != store.tables).then(|| read_tables(unsharded(&text, store.syntax)).ok());
+    let sized = sized.flatten().unwrap_or_else(|| Rc::clone(database));
+    all.retain(|Reference { table, column, .. }| {
+        let table = sized.schema().find(table).map(|own| &sized.schema().tables[own]);
+        table.is_some_and(|table| table.find(column).is_some_and(|own| table.columns[own].is_sized))
+    });
+    (all, sized)
+}
+
 fn request_text(statements: Vec<String>) -> String {
     match &statements[..] {
         [only] => only.clone(),
@@ -195,9 +217,7 @@ impl Query {
         let fragments = what_if.plan(&[]).map_err(|error| error.message)?;
         let tables = BTreeSet::from_iter(fragments.into_iter().flatten().flat_map(|own| own.tables));
         let tables = Vec::from_iter(tables);
-        if !are_declared(&tables, &columns.schema) {
-            return Err(text!("shard.unused.no-table").to_string());
-        }
+        check_tables(&tables, &columns.schema)?;
         let trial = try_out(source, &text).or_else(|problem| {
             let loose = request_text(tied(accepted, columns, true));
             try_out(source, &loose).inspect(|_| text = loose).map_err(|_| problem)
@@ -208,12 +228,14 @@ impl Query {
             Ok(_) => (rows_examined > RUN_ROWS_MAX)
                 .then(|| text!("shard.not-run.long", rows = amount(rows_examined))),
         };
+        let mentions = |own: &Accepted| Mentions::new(&own.statement.tokens(), &own.outline, &columns.schema);
         Ok(Query {
             name: String::new(),
             line: entry.statements[0].0,
             calls: entry.calls,
             text,
             outlines: outlines(what_if.database()),
+            mentions: accepted.iter().map(mentions).collect(),
             what_if,
             tables,
             rows_examined,
@@ -235,8 +257,10 @@ impl Workload {
             return Err(Error::NoTables);
         }
         let statements = Vec::from_iter(entries.iter().flat_map(|(_, accepted)| accepted));
-        let columns = Columns::new(schema, &Vec::from_iter(statements.iter().map(|own| &own.outline)));
-        let (preparation, prepared) = Preparation::new(&database, &columns, &statements);
+        let outlines = Vec::from_iter(statements.iter().map(|own| &own.outline));
+        let columns = Columns::new(schema, &outlines);
+        let (references, sized) = with_references(&database, references::inferred(&columns, &outlines));
+        let (preparation, prepared) = Preparation::new(&sized, &columns, &statements);
         let (mut queries, mut names) = (Vec::new(), BTreeSet::new());
         for (entry, accepted) in &entries {
             match Query::new(prepared.source(), entry, accepted, &columns) {
@@ -256,7 +280,7 @@ impl Workload {
             return Err(Error::NoQueries(unused));
         }
         let skipped = database.skipped().iter().map(faultline_query::explanation::skipped_sentence).collect();
-        Ok(Workload { syntax, format, columns, preparation, queries, unused, skipped })
+        Ok(Workload { syntax, format, columns, references, preparation, queries, unused, skipped })
     }
 
     pub fn schema(&self) -> &Schema {

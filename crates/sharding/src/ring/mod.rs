@@ -34,7 +34,8 @@ pub fn draft(workload: &Workload) -> Ring {
     for query in &workload.queries {
         // A query that cannot be answered must leave no tables behind.
         let (mut draft, before) = (Draft::default(), tables.clone());
-        match query.outlines.iter().try_for_each(|outline| draft.add(outline, &mut tables)) {
+        let mut statements = query.outlines.iter().zip(&query.mentions);
+        match statements.try_for_each(|(outline, mentions)| draft.add(outline, mentions, &mut tables)) {
             Ok(()) => drafts.push((query, draft)),
             Err(reason) => {
                 ring.unanswerable.push(unanswerable(query, reason));
@@ -42,7 +43,6 @@ pub fn draft(workload: &Workload) -> Ring {
             }
         }
     }
-    drafts.iter().flat_map(|(_, draft)| &draft.writes).for_each(|write| tables.index_copies_of(write));
     (ring.tables, ring.table_count) = tables.declarations();
     while let Some((place, reason)) = first_refusal(&ring.tables, &drafts) {
         ring.unanswerable.push(unanswerable(drafts.remove(place).0, reason));

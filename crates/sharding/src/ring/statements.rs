@@ -1,8 +1,9 @@
 //! Rewrites SQL statements as statements that each name their partition.
 
 use super::tables::{Arrangement, Tables, Write, insert};
+use crate::mentions::Mentions;
 use faultline_query::explanation::amount;
-use faultline_tables::outline::{Item, Operand, Operator, Outline, Verb};
+use faultline_tables::outline::{Item, Operator, Outline, Verb};
 use faultline_tables::schema::ColumnId;
 use faultline_texts::text;
 use std::collections::{BTreeMap, BTreeSet};
@@ -11,6 +12,9 @@ use std::collections::{BTreeMap, BTreeSet};
 const SCANNED_ROWS_MAX: f64 = 1_000.0;
 /// The rows of a partition above which Cassandra's operators split it.
 const PARTITION_ROWS_MAX: f64 = 100_000.0;
+
+/// Most rows for each of which the application looks up a partner.
+const LOOKUPS_MAX: f64 = 100.0;
 
 /// The CQL for one query.
 #[derive(Default)]
@@ -24,6 +28,16 @@ pub struct Draft {
 /// For each column whose values are known, what follows it in a `WHERE`, such as `= ?`.
 type Known = BTreeMap<ColumnId, String>;
 
+/// What a statement wants of one table's rows.
+#[derive(Default)]
+struct Read {
+    needed: BTreeSet<usize>,
+    /// The columns whose values later statements use.
+    passed: BTreeSet<usize>,
+    /// Whether the application then drops or groups rows, so that the read can have no limit.
+    is_filtered: bool,
+}
+
 /// Returns a statement's pairs of joined columns, in both directions.
 fn joined(outline: &Outline) -> impl Iterator<Item = (ColumnId, ColumnId)> {
     outline
@@ -31,6 +45,10 @@ fn joined(outline: &Outline) -> impl Iterator<Item = (ColumnId, ColumnId)> {
         .iter()
         .flat_map(|[one, other]| [(*one, *other), (*other, *one)])
         .filter(|(one, other)| one.table != other.table)
+}
+
+fn has_totals(outline: &Outline) -> bool {
+    outline.returned.iter().any(|(_, item)| matches!(item, Item::Total(..)))
 }
 
 fn known_columns(known: &Known, table: usize) -> Vec<usize> {
@@ -46,6 +64,45 @@ fn unique_key(known: &Known, table: usize, tables: &Tables) -> Option<Vec<usize>
         .cloned()
 }
 
+/// Returns whether each row of `table` has at most one partner in `other`: their join completes a unique key there.
+fn is_to_one(outline: &Outline, known: &Known, [table, other]: [usize; 2], tables: &Tables) -> bool {
+    let is_joined = |id: ColumnId| joined(outline).any(|(own, partner)| own.table == table && partner == id);
+    let is_given = |id: ColumnId| known.get(&id).is_some_and(|values| values.starts_with('='));
+    tables.columns.schema.tables[other].unique_keys().any(|key| {
+        let mut key = key.iter().map(|column| ColumnId { table: other, column: *column });
+        key.clone().any(is_joined) && key.all(|id| is_joined(id) || is_given(id))
+    })
+}
+
+/// Returns the column by which `table` can keep copies of the columns of `other`: it is joined with that table's
+/// primary key, and no third table is joined with that table.
+fn copying_column(outline: &Outline, [table, other]: [usize; 2], tables: &Tables) -> Option<ColumnId> {
+    let pairs = || joined(outline).filter(|(own, _)| own.table == other);
+    let key = &tables.columns.schema.tables[other].primary_key;
+    let (_, by) = pairs().find(|(own, _)| *key == [own.column])?;
+    pairs().all(|(_, partner)| partner.table == table).then_some(by)
+}
+
+/// Makes a read return copies of the columns of `other`, which its column `by` refers to.
+fn add_copies(
+    outline: &Outline,
+    mentions: &Mentions,
+    (by, other): (ColumnId, usize),
+    read: &mut Read,
+    tables: &mut Tables,
+) {
+    let key = tables.columns.schema.tables[other].primary_key[0];
+    // Joined rows are taken to agree in further keys, such as their tenant.
+    let compared = joined(outline).map(|(own, _)| own).filter(|own| !tables.columns.is_key(*own));
+    let tested = outline.conditions.iter().map(|own| own.column).chain(compared);
+    let tested = Vec::from_iter(tested.filter(|own| own.table == other).map(|own| own.column));
+    read.is_filtered |= !tested.is_empty();
+    for column in needed_columns(outline, mentions, other, tables).into_iter().chain(tested) {
+        let original = ColumnId { table: other, column };
+        read.needed.insert(if column == key { by.column } else { tables.copied_column(by, original) });
+    }
+}
+
 fn conditions(known: &Known, table: usize, columns: &[usize], tables: &Tables) -> Vec<String> {
     let name = |column: &usize| &tables.schema.tables[table].columns[*column].name;
     columns
@@ -54,8 +111,8 @@ fn conditions(known: &Known, table: usize, columns: &[usize], tables: &Tables) -
         .collect()
 }
 
-/// Returns the columns of a table that a statement returns or sorts by. All are needed if it computes something.
-fn needed_columns(outline: &Outline, table: usize, tables: &Tables) -> BTreeSet<usize> {
+/// Returns the columns of a table that the application needs to finish a statement. All are needed if it computes a result.
+fn needed_columns(outline: &Outline, mentions: &Mentions, table: usize, tables: &Tables) -> BTreeSet<usize> {
     let items =
         || outline.returned.iter().map(|(_, item)| item).chain(outline.order.iter().map(|(item, _)| item));
     if items().any(|item| *item == Item::Computed) {
@@ -64,15 +121,15 @@ fn needed_columns(outline: &Outline, table: usize, tables: &Tables) -> BTreeSet<
     let named = items().filter_map(|item| {
         if let Item::Column(id) | Item::Total(_, Some(id)) = item { Some(id) } else { None }
     });
-    named.filter(|own| own.table == table).map(|own| own.column).collect()
+    named.filter(|own| own.table == table).map(|own| own.column).chain(mentions.of(table)).collect()
 }
 
 impl Draft {
     /// Adds the CQL for a statement, and the tables that it needs. Fails if a ring would have to scan a large table.
-    pub fn add(&mut self, outline: &Outline, tables: &mut Tables) -> Result<(), String> {
+    pub fn add(&mut self, outline: &Outline, mentions: &Mentions, tables: &mut Tables) -> Result<(), String> {
         let mut known = self.known(outline, tables);
         match outline.verb {
-            Verb::Select => self.add_select(outline, &mut known, tables),
+            Verb::Select => self.add_select(outline, mentions, &mut known, tables),
             _ if outline.tables.len() > 1 => Err(text!("shard.ring.cannot.write-join").to_string()),
             Verb::Insert => {
                 let (table, own) = (outline.tables[0], &tables.schema.tables[outline.tables[0]]);
@@ -86,7 +143,7 @@ impl Draft {
                 tables.use_table(table, &[]);
                 Ok(())
             }
-            Verb::Update | Verb::Delete => self.add_change(outline, &mut known, tables),
+            Verb::Update | Verb::Delete => self.add_change(outline, mentions, &mut known, tables),
         }
     }
 
@@ -125,6 +182,7 @@ impl Draft {
     fn add_select(
         &mut self,
         outline: &Outline,
+        mentions: &Mentions,
         known: &mut Known,
         tables: &mut Tables,
     ) -> Result<(), String> {
@@ -134,10 +192,21 @@ impl Draft {
             let rows = |table: usize| {
                 tables.columns.rows(table) / tables.columns.key_values(table, &known_columns(known, table))
             };
-            let rank =
-                |place: &usize| (known_columns(known, open[*place]).is_empty(), rows(open[*place]) as u64);
+            // A table that other rows refer to is read after those, unless it has a key or an equality of its own.
+            let is_looked_up = |table: usize| {
+                let is_joined =
+                    |column: usize| joined(outline).any(|(own, _)| own == ColumnId { table, column });
+                unique_key(known, table, tables).is_none()
+                    && known_columns(known, table).into_iter().all(is_joined)
+                    && open.iter().any(|other| is_to_one(outline, known, [*other, table], tables))
+            };
+            let rank = |place: &usize| {
+                let table = open[*place];
+                (known_columns(known, table).is_empty(), is_looked_up(table), rows(table) as u64)
+            };
             let table = open.remove((0..open.len()).min_by_key(rank).unwrap_or(0));
-            let mut needed = needed_columns(outline, table, tables);
+            let needed = needed_columns(outline, mentions, table, tables);
+            let mut read = Read { needed, is_filtered: !mentions.tested.is_empty(), ..Read::default() };
             if known_columns(known, table).is_empty() {
                 self.add_scan(outline, table, tables)?;
                 continue;
@@ -152,37 +221,32 @@ impl Draft {
                     table = tables.columns.schema.tables[table].name
                 ));
             }
-            let mut passed = BTreeSet::new();
+            let limit = outline.limit.filter(|_| !has_totals(outline));
+            let has_few = rows(table).min(limit.map_or(f64::MAX, |own| own as f64)) <= LOOKUPS_MAX;
             let is_one = unique_key(known, table, tables).is_some_and(|key| {
                 key.into_iter().all(|column| known[&ColumnId { table, column }].starts_with('='))
             });
             for (own, partner) in joined(outline).filter(|(own, _)| own.table == table) {
-                let is_lookup = tables.columns.schema.tables[partner.table].primary_key == [partner.column];
-                if !open.contains(&partner.table) || known.contains_key(&partner) {
-                    needed.insert(own.column);
-                } else if is_one {
-                    passed.insert(own.column);
-                    known.insert(partner, format!("= :{}", alias(own, tables)));
-                } else if is_lookup
-                    && joined(outline).filter(|(own, _)| own.table == partner.table).count() == 1
-                {
-                    let filtered = outline.conditions.iter().filter(|own| own.column.table == partner.table);
-                    let mut originals = needed_columns(outline, partner.table, tables);
-                    originals.extend(filtered.map(|own| own.column.column));
-                    for column in originals {
-                        let is_key = column == partner.column;
-                        needed.insert(if is_key {
-                            own.column
-                        } else {
-                            tables.copied_column(own, ColumnId { column, ..partner })
-                        });
-                    }
+                let pair = [table, partner.table];
+                let copying = copying_column(outline, pair, tables).filter(|_| !is_one);
+                let is_found = !open.contains(&partner.table) || known.contains_key(&partner);
+                if !is_found && copying == Some(own) {
+                    add_copies(outline, mentions, (own, partner.table), &mut read, tables);
                     open.retain(|other| *other != partner.table);
+                } else if !is_found
+                    && (is_one || has_few && copying.is_none() && is_to_one(outline, known, pair, tables))
+                {
+                    read.passed.insert(own.column);
+                    known.insert(partner, format!("= :{}", alias(own, tables)));
+                    let name = &tables.schema.tables[partner.table].name;
+                    self.note_if(!is_one, text!("shard.ring.note.each-partner", table = name));
+                    read.is_filtered |=
+                        !is_one && outline.conditions.iter().any(|own| open.contains(&own.column.table));
                 } else {
-                    needed.insert(own.column);
+                    read.needed.insert(own.column);
                 }
             }
-            self.add_read(outline, known, table, (needed, passed), tables);
+            self.add_read(outline, known, table, read, tables);
         }
         self.note_if(
             self.statements.len() > 1 && outline.tables.len() > 1,
@@ -206,13 +270,13 @@ impl Draft {
         Ok(())
     }
 
-    /// Adds the read of one table. It returns the `needed` columns, and the `passed` ones for later statements.
+    /// Adds the read of one table.
     fn add_read(
         &mut self,
         outline: &Outline,
         known: &Known,
         table: usize,
-        (mut needed, passed): (BTreeSet<usize>, BTreeSet<usize>),
+        Read { mut needed, passed, is_filtered }: Read,
         tables: &mut Tables,
     ) {
         let unique = unique_key(known, table, tables);
@@ -253,7 +317,9 @@ impl Draft {
             }
         }
         needed.extend(others.iter().map(|own| own.column.column));
-        let is_exact = others.is_empty() && (order.is_some() || unique.is_some() || outline.order.is_empty());
+        let is_exact = !is_filtered
+            && others.is_empty()
+            && (order.is_some() || unique.is_some() || outline.order.is_empty());
         self.note_if(!is_exact, text!("shard.ring.note.application").to_string());
         let rows = tables.columns.rows(table) / tables.columns.key_values(table, &partition);
         needed.extend((needed.is_empty() && passed.is_empty()).then_some(partition[0]));
@@ -273,8 +339,8 @@ impl Draft {
         let items = Vec::from_iter(needed.into_iter().map(name).chain(aliased)).join(", ");
         let mut text = format!("SELECT {items} FROM {holder} WHERE {}", tests.join(" AND "));
         text.extend(sorted.map(|(column, direction)| format!(" ORDER BY {} {direction}", name(column))));
-        let has_totals = outline.returned.iter().any(|(_, item)| matches!(item, Item::Total(..)));
-        let limit = outline.limit.filter(|limit| *limit > 0 && is_exact && !has_totals && unique.is_none());
+        let limit =
+            outline.limit.filter(|limit| *limit > 0 && is_exact && !has_totals(outline) && unique.is_none());
         text.extend(limit.map(|limit| format!(" LIMIT {}", limit.min(i32::MAX as u64))));
         self.statements.push(text);
     }
@@ -283,6 +349,7 @@ impl Draft {
     fn add_change(
         &mut self,
         outline: &Outline,
+        mentions: &Mentions,
         known: &mut Known,
         tables: &mut Tables,
     ) -> Result<(), String> {
@@ -294,12 +361,8 @@ impl Draft {
         } else if columns.iter().any(|column| own.primary_key.contains(column)) {
             return Err(text!("shard.ring.cannot.key", table = name));
         }
-        let is_number = |column: &usize| {
-            ["bigint", "decimal", "double"].contains(&own.columns[*column].type_name.as_str())
-        };
-        let computed =
-            outline.written.iter().filter(|(column, value)| *value == Operand::Computed && is_number(column));
-        let computed = BTreeSet::from_iter(computed.map(|(column, _)| *column));
+        let returned = outline.returned.iter().filter_map(|(_, item)| Some(item.column()?.column));
+        let needed = BTreeSet::from_iter(mentions.of(table).chain(returned));
         let missing = BTreeSet::from_iter(
             own.primary_key
                 .iter()
@@ -312,11 +375,12 @@ impl Draft {
             text!("shard.ring.note.each-row").to_string(),
         );
         self.note_if(
-            !computed.is_empty() || has_tests && missing.is_empty(),
+            !needed.is_empty() || has_tests && missing.is_empty(),
             text!("shard.ring.note.read-first").to_string(),
         );
-        if !computed.is_empty() || !missing.is_empty() || has_tests {
-            self.add_read(outline, known, table, (computed, missing.clone()), tables);
+        if !needed.is_empty() || !missing.is_empty() || has_tests {
+            let read = Read { needed, passed: missing.clone(), is_filtered: !mentions.tested.is_empty() };
+            self.add_read(outline, known, table, read, tables);
         }
         let found = missing.into_iter().map(|column| ColumnId { table, column });
         known.extend(found.map(|id| (id, format!("= :{}", alias(id, tables)))));

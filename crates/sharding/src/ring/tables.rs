@@ -110,12 +110,17 @@ impl<'t> Tables<'t> {
         Tables { columns, schema, used: BTreeSet::new() }
     }
 
-    /// Marks a table as needed, and gives some of its key columns their number of values.
+    /// Marks a table as needed. Its references, its sized columns and some key columns get their number of values.
     pub fn use_table(&mut self, table: usize, keys: &[usize]) {
         self.used.insert(table);
-        for &column in keys.iter().chain(&self.columns.schema.tables[table].primary_key) {
+        let sql = &self.columns.schema.tables[table];
+        for column in (0..sql.columns.len()).filter(|column| !sql.is_unique(*column)) {
             let id = ColumnId { table, column };
-            if column < self.columns.schema.tables[table].columns.len() && !self.columns.is_identifying(id) {
+            let is_key = keys.contains(&column) || sql.primary_key.contains(&column);
+            if sql.columns[column].is_sized
+                || self.columns.parent(id).is_some()
+                || is_key && !self.columns.is_identifying(id)
+            {
                 let own = &mut self.schema.tables[table].columns[column];
                 (own.values, own.is_sized, own.is_skewed) =
                     (self.columns.values(id) as u64, true, self.columns.is_skewed(id));
@@ -183,6 +188,7 @@ impl<'t> Tables<'t> {
     }
 
     /// Returns the column in which a table keeps a copy of `original`, from the row that its column `by` refers to.
+    /// An index on `by` lets a write of the original find its copies, whether or not the log has such a write.
     pub fn copied_column(&mut self, by: ColumnId, original: ColumnId) -> usize {
         self.use_table(original.table, &[]);
         let (source, copy) =
@@ -190,6 +196,11 @@ impl<'t> Tables<'t> {
         let Column { name, type_name, .. } = &source.columns[original.column];
         let (name, type_name) = (format!("{}_{name}", source.name.trim_end_matches('s')), type_name.clone());
         let holder = &mut self.schema.tables[by.table];
+        let columns = vec![by.column];
+        if holder.shard_key != columns && holder.indexes.iter().all(|own| own.columns != columns) {
+            let name = format!("{}_{}_idx", holder.name, holder.columns[by.column].name);
+            holder.indexes.push(Index { name, columns, is_unique: false, is_global: false });
+        }
         holder.columns.iter().position(|own| own.copy == copy).unwrap_or_else(|| {
             holder.columns.push(Column {
                 copy,
@@ -211,22 +222,6 @@ impl<'t> Tables<'t> {
             write.verb == Verb::Update && of.table == write.table && write.columns.contains(&of.column)
         };
         all.filter(|(_, copy)| is_changed(copy.of)).collect()
-    }
-
-    /// Adds the secondary indexes by which a write finds the rows that have copies of its columns.
-    pub fn index_copies_of(&mut self, write: &Write) {
-        for (id, copy) in self.changed_copies(write) {
-            let holder = &mut self.schema.tables[id.table];
-            if holder.shard_key != [copy.by] && holder.indexes.iter().all(|own| own.columns != [copy.by]) {
-                let name = format!("{}_{}_idx", holder.name, holder.columns[copy.by].name);
-                holder.indexes.push(Index {
-                    name,
-                    columns: vec![copy.by],
-                    is_unique: false,
-                    is_global: false,
-                });
-            }
-        }
     }
 
     /// Returns the statements that keep the copies up to date after a write.

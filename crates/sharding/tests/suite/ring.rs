@@ -2,6 +2,7 @@
 
 use crate::advice;
 use faultline_query::open;
+use faultline_sharding::advice::RingQuery;
 use faultline_tables::database::{Detail, Source, StoreSource};
 use faultline_tables::trial::Reach;
 use std::collections::BTreeSet;
@@ -48,4 +49,72 @@ fn each_query_names_its_partitions_and_lists_the_copies_that_the_simulator_write
         let upkeep = vec![(String::new(), query.upkeep.clone())];
         open(&Source { requests: upkeep, ..database.source().clone() }).unwrap();
     }
+}
+
+#[test]
+fn a_copy_has_every_column_that_a_query_uses_in_any_way() {
+    let tables = "CREATE TABLE notes (id BIGINT PRIMARY KEY, owner INT, seen DATETIME, a INT, b INT, body TEXT); -- 9M rows
+                  CREATE VIEW unseen AS SELECT id, owner FROM notes WHERE seen IS NULL;";
+    for (query, columns) in [
+        ("SELECT COUNT(*) FROM notes WHERE owner = ? AND seen IS NULL", "seen"),
+        ("SELECT id FROM notes n WHERE owner = ? AND (n.a = ? OR body LIKE ?) LIMIT 5", "id, a, body"),
+        ("SELECT id FROM notes WHERE owner = ? AND a = b LIMIT 5", "id, a, b"),
+        ("SELECT COUNT(*) AS body FROM notes WHERE owner = ? GROUP BY a HAVING MAX(b) > 3", "a, b"),
+        ("SELECT a.id FROM notes a WHERE a.owner = ? AND a.seen IS NULL", "id, seen"),
+        ("SELECT SUM(a * b) FROM notes WHERE owner = ?", "a, b"),
+        ("SELECT id FROM unseen WHERE owner = ?", "id, owner, seen, a, b, body"),
+        ("UPDATE notes SET a = ?, body = CONCAT(body, b) WHERE owner = ?", "b, body, id AS notes_id"),
+        ("DELETE FROM notes WHERE owner = ? AND seen IS NULL", "seen, id AS notes_id"),
+    ] {
+        let read = advice(tables, query).ring.queries.remove(0).statements.remove(0);
+        assert!(read.starts_with(&format!("SELECT {columns} FROM notes_by_owner ")), "{query}: {read}");
+        assert!(!read.contains("LIMIT"), "{query}: {read}");
+    }
+    let ring = advice(tables, "UPDATE notes SET seen = NOW() WHERE owner = ? AND seen IS NULL").ring;
+    assert_eq!(ring.queries[0].upkeep, ["UPDATE notes_by_owner SET seen = ? WHERE owner = ? AND id = ?"]);
+}
+
+#[test]
+fn a_join_that_includes_a_primary_key_finds_one_partner_for_each_row() {
+    let tables = |key: &str| {
+        format!(
+            "CREATE TABLE accounts (id BIGINT PRIMARY KEY); -- 2k rows
+             CREATE TABLE contacts (id BIGINT, account_id BIGINT, name TEXT, PRIMARY KEY ({key})); -- 40M rows
+             CREATE TABLE chats (id BIGINT PRIMARY KEY, account_id BIGINT, contact_id BIGINT); -- 60M rows"
+        )
+    };
+    let copied = [
+        "SELECT id, account_id, contact_name FROM chats_by_account_id WHERE account_id = :account_id_1 LIMIT 25",
+    ];
+    for join in [
+        "k.id = c.contact_id AND k.account_id = c.account_id",
+        "k.account_id = c.account_id AND k.id = c.contact_id",
+    ] {
+        let query = format!(
+            "SELECT c.id, k.name FROM chats c JOIN contacts k ON {join} WHERE c.account_id = ? LIMIT 25"
+        );
+        let [single, composite] = ["id", "account_id, id"].map(|key| advice(&tables(key), &query).ring);
+        assert_eq!((single.unanswerable, composite.unanswerable), (vec![], vec![]));
+        assert_eq!(single.queries[0].statements, copied);
+        let RingQuery { statements, notes, .. } = &composite.queries[0];
+        assert!(
+            statements[1]
+                .ends_with("FROM contacts WHERE account_id = :account_id_1 AND id = :chats_contact_id")
+        );
+        assert!(notes.iter().any(|own| own.contains("for each row")));
+        // Without its limit, the query would need a lookup for each of 30,000 rows.
+        let unlimited = advice(&tables("account_id, id"), &query.replace(" LIMIT 25", ""));
+        assert_eq!(unlimited.ring.unanswerable.len(), 1);
+    }
+}
+
+#[test]
+fn a_copied_column_can_be_kept_up_to_date_although_the_log_never_writes_it() {
+    let query =
+        "SELECT v.title, c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.`order` = ?";
+    let tables = advice(TABLES, query).ring.tables;
+    assert!(
+        tables.contains("copy of channels.name") && tables.contains("ON videos (channel_id);"),
+        "{tables}"
+    );
 }
