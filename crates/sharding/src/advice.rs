@@ -20,6 +20,8 @@ pub struct Advice {
     pub unused: Vec<Unused>,
     /// The local indexes that the queries lack. Every candidate has them.
     pub indexes: Vec<String>,
+    /// The references without a foreign key that generated rows follow.
+    pub references: Vec<Reference>,
     /// The tables that queries use, and whose size the schema does not give.
     pub unsized_tables: Vec<String>,
     /// What the text of the tables has that has no effect.
@@ -49,6 +51,15 @@ pub struct Query {
     pub text: String,
     /// Why the runs leave it out. It is planned all the same.
     pub not_run: Option<String>,
+}
+
+/// A column that refers to another by its name or by a join, with the number of values that it gets from there.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Reference {
+    pub table: String,
+    pub column: String,
+    pub values: u64,
+    pub is_skewed: bool,
 }
 
 /// A part of the log that is neither planned nor run.

@@ -23,6 +23,7 @@ pub mod markup;
 mod mentions;
 mod options;
 mod preparation;
+mod references;
 mod ring;
 mod search;
 mod simulation;
@@ -119,6 +120,7 @@ pub fn advise(problem: &Problem) -> Result<Advice, Error> {
         queries: workload.queries.iter().map(query).collect(),
         unused: workload.unused.clone(),
         indexes: workload.preparation.indexes.clone(),
+        references: workload.references.clone(),
         unsized_tables,
         skipped: workload.skipped.clone(),
         rate_per_s,

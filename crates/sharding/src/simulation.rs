@@ -5,10 +5,12 @@
 
 use crate::advice::{Advice, Choice, Query, Run};
 use crate::declarations::without_placements;
+use crate::references::with_values;
 use crate::workload::Workload;
 use faultline_measure::latency::LatencySummary;
 use faultline_measure::load::FULL;
 use faultline_query::cures::followed_by;
+use faultline_rows::splitter::Syntax;
 use faultline_scenario::limits::NAME_CHARS_MAX;
 use faultline_session::Session;
 use faultline_texts::text;
@@ -55,9 +57,10 @@ impl Advice {
 
     /// Returns the text of a design's tables. `schema` is the text that the advice is for.
     pub fn tables(&self, schema: &str, choice: Choice) -> String {
+        let syntax = if self.engine == "mysql" { Syntax::MySql } else { Syntax::PostgreSql };
         match choice {
             Choice::Candidate(place) => followed_by(
-                &without_placements(schema, ""),
+                &with_values(&without_placements(schema, ""), syntax, &self.references),
                 &format!("\n{}", self.candidates[place].statements.join("\n")),
             ),
             Choice::Ring => self.ring.tables.clone(),

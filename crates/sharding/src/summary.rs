@@ -247,8 +247,11 @@ impl Advice {
     /// Returns what was assumed about the input, and what was left out of it.
     pub fn input_sections(&self) -> Vec<Section> {
         let tables = self.unsized_tables.join(separator());
+        let columns = self.references.iter().map(|own| format!("{}.{}", own.table, own.column));
+        let columns = shortened(columns.collect()).join(separator());
         let assumed = [
             (!tables.is_empty()).then(|| text!("shard.assumed.sizes", tables)),
+            (!columns.is_empty()).then(|| text!("shard.assumed.references", columns)),
             (!self.indexes.is_empty()).then(|| text!("shard.assumed.indexes", count = self.indexes.len())),
         ];
         let not_run = self.queries.iter().filter_map(|own| Some((own, own.not_run.as_ref()?)));

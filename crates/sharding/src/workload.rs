@@ -1,10 +1,11 @@
 //! The queries of a log that the schema can answer, ready to be planned and run.
 
-use crate::advice::{Format, Unused};
+use crate::advice::{Format, Reference, Unused};
 use crate::columns::Columns;
 use crate::log::{self, Entry};
 use crate::mentions::Mentions;
 use crate::preparation::Preparation;
+use crate::references;
 use crate::statement::Statement;
 use crate::ties::{Accepted, probe, tied};
 use crate::{Error, Problem};
@@ -49,6 +50,7 @@ pub struct Workload {
     pub syntax: Syntax,
     pub format: Format,
     pub columns: Columns,
+    pub references: Vec<Reference>,
     pub preparation: Preparation,
     /// The most frequent first.
     pub queries: Vec<Query>,
@@ -150,6 +152,22 @@ impl Reading {
     }
 }
 
+/// Returns the references that the text of a database's tables can take, and the database that follows them.
+fn with_references(
+    database: &Rc<dyn Database>,
+    mut all: Vec<Reference>,
+) -> (Vec<Reference>, Rc<dyn Database>) {
+    let store = &database.source().stores[0];
+    let text = references::with_values(&store.tables, store.syntax, &all);
+    let sized = (text != store.tables).then(|| read_tables(unsharded(&text, store.syntax)).ok());
+    let sized = sized.flatten().unwrap_or_else(|| Rc::clone(database));
+    all.retain(|Reference { table, column, .. }| {
+        let table = sized.schema().find(table).map(|own| &sized.schema().tables[own]);
+        table.is_some_and(|table| table.find(column).is_some_and(|own| table.columns[own].is_sized))
+    });
+    (all, sized)
+}
+
 fn request_text(statements: Vec<String>) -> String {
     match &statements[..] {
         [only] => only.clone(),
@@ -240,8 +258,10 @@ impl Workload {
             return Err(Error::NoTables);
         }
         let statements = Vec::from_iter(entries.iter().flat_map(|(_, accepted)| accepted));
-        let columns = Columns::new(schema, &Vec::from_iter(statements.iter().map(|own| &own.outline)));
-        let (preparation, prepared) = Preparation::new(&database, &columns, &statements);
+        let outlines = Vec::from_iter(statements.iter().map(|own| &own.outline));
+        let columns = Columns::new(schema, &outlines);
+        let (references, sized) = with_references(&database, references::inferred(&columns, &outlines));
+        let (preparation, prepared) = Preparation::new(&sized, &columns, &statements);
         let (mut queries, mut names) = (Vec::new(), BTreeSet::new());
         for (entry, accepted) in &entries {
             match Query::new(prepared.source(), entry, accepted, &columns) {
@@ -261,7 +281,7 @@ impl Workload {
             return Err(Error::NoQueries(unused));
         }
         let skipped = database.skipped().iter().map(faultline_query::explanation::skipped_sentence).collect();
-        Ok(Workload { syntax, format, columns, preparation, queries, unused, skipped })
+        Ok(Workload { syntax, format, columns, references, preparation, queries, unused, skipped })
     }
 
     pub fn schema(&self) -> &Schema {

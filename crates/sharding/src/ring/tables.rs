@@ -110,12 +110,17 @@ impl<'t> Tables<'t> {
         Tables { columns, schema, used: BTreeSet::new() }
     }
 
-    /// Marks a table as needed, and gives some of its key columns their number of values.
+    /// Marks a table as needed. Its references, its sized columns and some key columns get their number of values.
     pub fn use_table(&mut self, table: usize, keys: &[usize]) {
         self.used.insert(table);
-        for &column in keys.iter().chain(&self.columns.schema.tables[table].primary_key) {
+        let sql = &self.columns.schema.tables[table];
+        for column in (0..sql.columns.len()).filter(|column| !sql.is_unique(*column)) {
             let id = ColumnId { table, column };
-            if column < self.columns.schema.tables[table].columns.len() && !self.columns.is_identifying(id) {
+            let is_key = keys.contains(&column) || sql.primary_key.contains(&column);
+            if sql.columns[column].is_sized
+                || self.columns.parent(id).is_some()
+                || is_key && !self.columns.is_identifying(id)
+            {
                 let own = &mut self.schema.tables[table].columns[column];
                 (own.values, own.is_sized, own.is_skewed) =
                     (self.columns.values(id) as u64, true, self.columns.is_skewed(id));

@@ -2,9 +2,11 @@
 
 use crate::applications::COMMERCE;
 use crate::{advice, hundred_tables, sharded};
+use faultline_query::open;
 use faultline_rows::splitter::Syntax;
 use faultline_sharding::advice::Run;
 use faultline_sharding::{Advice, Choice};
+use faultline_tables::database::{Detail, Source};
 
 fn run_all(tables: &str, queries: &str) -> Advice {
     let mut advice = advice(tables, queries);
@@ -95,4 +97,38 @@ fn a_hundred_tables_with_two_hundred_queries_get_a_model_that_runs() {
     let best = &advice.candidates[0];
     assert_eq!((advice.queries.len(), &best.title[..], best.single_shard_share), (200, "tenant_id", 1.0));
     assert!(!best.run.as_ref().unwrap().is_failing());
+}
+
+#[test]
+fn generated_rows_follow_references_without_foreign_keys() {
+    let tables = "CREATE TABLE accounts (id BIGINT PRIMARY KEY); -- 20 rows
+        CREATE TABLE posts ( -- 4000 rows
+          id BIGINT PRIMARY KEY, account_id BIGINT, -- é, the tenant
+          writer BIGINT NOT NULL
+        );
+        CREATE TABLE likes (account_id BIGINT, post_id BIGINT, PRIMARY KEY (account_id, post_id)); -- 9000 rows";
+    for (syntax, value) in [(Syntax::MySql, "?"), (Syntax::PostgreSql, "$1")] {
+        let queries = format!(
+            "SELECT id FROM posts WHERE account_id = {value};
+             SELECT p.id FROM posts p JOIN accounts a ON a.id = p.writer WHERE a.id = {value};
+             INSERT INTO likes VALUES (1, 2);"
+        );
+        let advice = advice(tables, &queries);
+        let text = advice.tables(tables, Choice::Candidate(0));
+        for query in &advice.queries[..2] {
+            let source = sharded(&text, syntax, &query.text).source().clone();
+            let trial = open(&Source { detail: Detail::Run, ..source }).unwrap().trial(0).unwrap();
+            assert_eq!(trial.rows_returned, 200.0, "{} in {text}", query.text);
+        }
+        let sized = Vec::from_iter(advice.references.iter().map(|own| (&own.table[..], &own.column[..])));
+        assert_eq!(sized, [("posts", "account_id"), ("posts", "writer"), ("likes", "account_id")]);
+        assert!(!text.contains("REFERENCES") && advice.ring.tables.contains("post_id bigint, -- 4k values"));
+    }
+}
+
+#[test]
+fn a_query_that_reads_all_rows_of_a_large_tenant_is_left_out_without_foreign_keys_too() {
+    let tables = "CREATE TABLE accounts (id BIGINT PRIMARY KEY); -- 20 rows
+                  CREATE TABLE posts (id BIGINT PRIMARY KEY, account_id BIGINT, a INT, KEY (account_id)); -- 90M rows";
+    assert!(advice(tables, "SELECT SUM(a) FROM posts WHERE account_id = ?").queries[0].not_run.is_some());
 }
