@@ -87,7 +87,7 @@ impl Advice {
         });
         let store = match choice {
             Choice::Candidate(_) => json!({"database": {
-                "name": "Database", "engine": self.engine, "hash_shards": self.shards,
+                "name": "Database", "engine": self.engine, "hash_shards": self.shards, "replicas": 1,
                 "query_proxies": nodes(REQUESTS_PER_PROXY, 16.0), "transactions": {"across_shards": "two_phase"}, "tables": tables,
             }}),
             Choice::Ring => {

@@ -132,3 +132,11 @@ fn a_query_that_reads_all_rows_of_a_large_tenant_is_left_out_without_foreign_key
                   CREATE TABLE posts (id BIGINT PRIMARY KEY, account_id BIGINT, a INT, KEY (account_id)); -- 90M rows";
     assert!(advice(tables, "SELECT SUM(a) FROM posts WHERE account_id = ?").queries[0].not_run.is_some());
 }
+
+#[test]
+fn the_ring_has_as_many_nodes_as_the_database_has_servers() {
+    let scenario = advice(COMMERCE.0, COMMERCE.1).scenario(COMMERCE.0, &[Choice::Candidate(0), Choice::Ring]);
+    let store = |design: usize| &scenario["clusters"][design]["design"]["parts"]["db"];
+    let (database, ring) = (&store(0)["database"], &store(1)["ring"]);
+    assert_eq!([&database["hash_shards"], &database["replicas"], &ring["nodes"]], [8, 1, 16]);
+}
