@@ -14,6 +14,8 @@ pub struct Advice {
     pub format: Format,
     /// The best first.
     pub candidates: Vec<Candidate>,
+    /// The changes that would let more tables be stored together than in the best model by plan.
+    pub tenant: Option<Tenant>,
     pub ring: Ring,
     /// The most frequent first.
     pub queries: Vec<Query>,
@@ -107,6 +109,14 @@ pub struct Group {
     pub tables: Vec<String>,
 }
 
+/// The key that most tables have, with those tables, and all changes that their queries need to name it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Tenant {
+    pub key: String,
+    pub tables: Vec<String>,
+    pub changes: Vec<Change>,
+}
+
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct GlobalIndex {
     pub table: String,
@@ -130,7 +140,7 @@ pub enum ChangeKind {
     AddColumn,
     /// A join does not compare the shard keys of its tables.
     AddToJoin,
-    /// A statement finds rows by an id, without the shard key.
+    /// A statement finds rows by their id or by their parent's, without the shard key.
     AddCondition,
 }
 

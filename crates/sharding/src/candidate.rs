@@ -1,6 +1,6 @@
 //! Describes a model: its keys, its groups of tables, what its queries do, and its weak spots.
 
-use crate::advice::{Candidate, GlobalIndex, Group};
+use crate::advice::{Candidate, GlobalIndex, Group, Tenant};
 use crate::changes::changes;
 use crate::columns::Class;
 use crate::cost::Cost;
@@ -190,10 +190,22 @@ fn candidate(search: &mut Search, model: &Model) -> Candidate {
     }
 }
 
+/// Describes the way from a model to one that stores most tables by their tenant, if changes to the queries lead there.
+pub fn tenant(search: &mut Search, model: &Model) -> Option<Tenant> {
+    let (model, moved) = search.by_tenant(model)?;
+    let Tables { key, members, .. } =
+        groups(search, &model).into_iter().find(|own| own.members.contains(&moved))?;
+    let tables =
+        Vec::from_iter(members.iter().map(|table| search.workload.schema().tables[*table].name.clone()));
+    let mut changes = changes(search, &model);
+    changes.retain(|own| tables.contains(&own.table) || own.column == key);
+    (!changes.is_empty()).then_some(Tenant { key, tables, changes })
+}
+
 /// Describes the best models. Where two would have the same title, the later one names a table in which it differs.
-pub fn candidates(search: &mut Search) -> Vec<Candidate> {
-    let (models, mut all) = (search.models(), Vec::<Candidate>::new());
-    for model in &models {
+pub fn candidates(search: &mut Search, models: &[Model]) -> Vec<Candidate> {
+    let mut all = Vec::<Candidate>::new();
+    for model in models {
         let mut own = candidate(search, model);
         if let Some(namesake) = all.iter().position(|other| other.title == own.title) {
             let differing = search

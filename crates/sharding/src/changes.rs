@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Most queries that a sentence names.
 const NAMED_MAX: usize = 4;
 
-/// A change to a table, after the example of a shard key: its own for a condition, and else that of its partner.
+/// A change to a table, after the example of a shard key: its own for a lookup by id, and else that of its partner.
 type Need = (ChangeKind, usize, ColumnId);
 
 struct Finder<'f> {
@@ -95,10 +95,28 @@ impl Finder<'_> {
             || id_column(own).filter(is_own_id).is_some_and(|id| is_fixed(&id))
     }
 
+    /// Returns the tenant column of the row whose children a statement finds. They are likely to have the same tenant.
+    fn tenant_of_parent(&self, outline: &Outline, key: ColumnId) -> Option<ColumnId> {
+        let (columns, schema) = (&self.search.workload.columns, self.search.workload.schema());
+        self.columns_of(key.table).filter(|own| *own != key && outline.listed(*own).is_some()).find_map(
+            |own| {
+                let parent = columns.parent(own).filter(|own| own.table != key.table)?;
+                // A table that links two others, such as the likes of a post, has several tenants for one parent.
+                let is_link = (schema.tables[key.table].unique_keys())
+                    .any(|all| all.len() == 2 && all.contains(&key.column) && all.contains(&own.column));
+                let is_row = id_column(&schema.tables[parent.table]) == Some(parent.column);
+                self.counterpart(parent.table, key).filter(|tenant| is_row && !is_link && *tenant != parent)
+            },
+        )
+    }
+
     fn of_lookup(&self, outline: &Outline, fragment: &Fragment) -> Option<Need> {
         let is_spread = matches!(fragment.route, Route::Every | Route::Index(..));
-        let table = *fragment.tables.iter().find(|table| is_spread && self.is_by_id(outline, **table))?;
-        Some((ChangeKind::AddCondition, table, self.tenant_key(table)?))
+        fragment.tables.iter().filter(|_| is_spread).find_map(|&table| {
+            let key = self.tenant_key(table).filter(|key| outline.listed(*key).is_none())?;
+            let key = if self.is_by_id(outline, table) { key } else { self.tenant_of_parent(outline, key)? };
+            Some((ChangeKind::AddCondition, table, key))
+        })
     }
 
     fn needs(&self, query: usize) -> Vec<Need> {
@@ -124,7 +142,7 @@ impl Finder<'_> {
         let names = Vec::from_iter(named.chain((queries.len() > NAMED_MAX).then(|| "…".to_string())))
             .join(separator());
         let own_key = self.counterpart(table, key).unwrap_or(key);
-        let moves = self.key(table) != Some(own_key);
+        let (moves, is_of_parent) = (self.key(table) != Some(own_key), key.table != table);
         let (table, column) = (&schema.tables[table].name, &schema.column(own_key).name);
         let (parent, key) = (&schema.tables[key.table].name, &schema.column(key).name);
         let sentence = match kind {
@@ -133,6 +151,9 @@ impl Finder<'_> {
                 text!("shard.change.join-and-key", table, column, parent, key, names)
             }
             ChangeKind::AddToJoin => text!("shard.change.join", table, column, parent, key, names),
+            ChangeKind::AddCondition if is_of_parent => {
+                text!("shard.change.condition-of-parent", table, column, parent, names)
+            }
             ChangeKind::AddCondition => text!("shard.change.condition", table, column, names),
         };
         let queries = queries.iter().map(|own| all[*own].name.clone()).collect();

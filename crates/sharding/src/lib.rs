@@ -101,6 +101,7 @@ pub fn advise(problem: &Problem) -> Result<Advice, Error> {
     }
     let workload = Workload::read(problem)?;
     let mut search = search::Search::new(&workload, problem.shards);
+    let models = search.models();
     let (rate_per_s, duration_ms) = simulation::pace(&workload, problem.shards, problem.rate_per_s);
     let query = |own: &workload::Query| advice::Query {
         name: own.name.clone(),
@@ -115,7 +116,8 @@ pub fn advise(problem: &Problem) -> Result<Advice, Error> {
         shards: problem.shards,
         engine: if workload.syntax == Syntax::MySql { "mysql" } else { "postgresql" }.to_string(),
         format: workload.format,
-        candidates: candidate::candidates(&mut search),
+        candidates: candidate::candidates(&mut search, &models),
+        tenant: candidate::tenant(&mut search, &models[0]),
         ring: ring::draft(&workload),
         queries: workload.queries.iter().map(query).collect(),
         unused: workload.unused.clone(),

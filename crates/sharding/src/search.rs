@@ -306,6 +306,21 @@ impl<'s> Search<'s> {
         best
     }
 
+    /// Returns a model in which the tables are stored together by the key that most of them have, as a tenant's id
+    /// is, and one table that moves. Reference tables stay. Returns `None` if no further table would move.
+    pub fn by_tenant(&mut self, model: &Model) -> Option<(Model, usize)> {
+        let mut classes = self.classes();
+        for pins in &mut classes {
+            pins.retain(|table, keys| {
+                keys.retain(|key| key.len() == 1 && !self.leaves_shards_empty(*table, key));
+                !keys.is_empty() && !model[*table].shard_key.is_empty()
+            });
+        }
+        let pins = classes.into_iter().rev().max_by_key(Pins::len).filter(|pins| pins.len() > 1)?;
+        let (&table, _) = pins.iter().find(|(table, keys)| !keys.contains(&model[**table].shard_key))?;
+        Some((self.pinned(&pins, model), table))
+    }
+
     pub fn fills_shards(&self, model: &Model) -> bool {
         !self.tables().any(|table| self.leaves_shards_empty(table, &model[table].shard_key))
     }

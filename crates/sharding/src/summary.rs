@@ -1,7 +1,7 @@
 //! The advice in words: a table that compares the designs, and sections about each. The terminal, the page and the
 //! report all show these.
 
-use crate::advice::{Advice, Candidate, ChangeKind, Choice, Run, Unused, excerpt};
+use crate::advice::{Advice, Candidate, Change, ChangeKind, Choice, Run, Unused, excerpt};
 use faultline_quantity::Unit;
 use faultline_texts::{separator, text};
 
@@ -169,14 +169,26 @@ impl Advice {
         together.chain(others.into_iter().flatten()).collect()
     }
 
-    fn candidate_sections(&self, candidate: &Candidate) -> Vec<Section> {
-        let mut changes = Vec::from_iter(candidate.changes.iter().map(|own| own.sentence.clone()));
+    /// Returns the changes for a model itself, and for the best one also those that lead to the tenant's key.
+    fn change_sections(&self, candidate: &Candidate) -> Vec<Section> {
+        let is_best = *candidate == self.candidates[0];
+        let tenant = self.tenant.as_ref().filter(|_| is_best);
+        let leading = tenant.map_or(&[][..], |own| &own.changes);
+        let is_further = |change: &&Change| {
+            leading.iter().all(|own| {
+                (own.kind, &own.table, &own.queries) != (change.kind, &change.table, &change.queries)
+            })
+        };
+        let mut changes =
+            Vec::from_iter(candidate.changes.iter().filter(is_further).map(|own| own.sentence.clone()));
         // A missing column can be all that keeps another key from being the best.
-        for other in
-            self.candidates.iter().filter(|own| own.fills_shards && *candidate == self.candidates[0]).skip(1)
-        {
+        for other in self.candidates.iter().filter(|own| own.fills_shards && is_best).skip(1) {
             let is_new = |table: &String| {
-                candidate.changes.iter().all(|own| own.kind != ChangeKind::AddColumn || own.table != *table)
+                candidate
+                    .changes
+                    .iter()
+                    .chain(leading)
+                    .all(|own| own.kind != ChangeKind::AddColumn || own.table != *table)
             };
             let is_main = |column: &String| other.groups.first().is_some_and(|own| own.key == *column);
             let added = other.changes.iter().filter(|own| {
@@ -186,6 +198,15 @@ impl Advice {
                 added.map(|own| text!("shard.change.for", title = other.title, change = own.sentence)),
             );
         }
+        let tenant = tenant.map(|own| {
+            let result = text!("shard.change.tenant", tables = own.tables.join(separator()));
+            let lines = leading.iter().map(|own| own.sentence.clone()).chain([result]);
+            Section::of_lines(text!("shard.section.tenant", key = own.key), lines.collect())
+        });
+        tenant.into_iter().chain([Section::of_lines(text!("shard.section.changes"), changes)]).collect()
+    }
+
+    fn candidate_sections(&self, candidate: &Candidate) -> Vec<Section> {
         let spread = self.queries.iter().zip(&candidate.shards_asked).filter(|(_, shards)| **shards > 1.0);
         let spread = Vec::from_iter(spread.map(|(query, shards)| {
             let (count, calls) =
@@ -201,13 +222,16 @@ impl Advice {
         }));
         let title = text!("shard.section.spread", count = spread.len());
         let model = text!("shard.section.model", title = candidate.title);
-        vec![
+        let mut all = vec![
             Section { is_answer: true, ..Section::of_lines(model, self.model(candidate)) },
             Section::of_lines(text!("shard.section.warnings"), candidate.warnings.clone()),
-            Section::of_lines(text!("shard.section.changes"), changes),
+        ];
+        all.extend(self.change_sections(candidate));
+        all.extend([
             Section { is_detail: true, ..Section::of_lines(title, shortened(spread)) },
             Section::of_code(text!("shard.section.statements"), candidate.statements.join("\n")),
-        ]
+        ]);
+        all
     }
 
     fn ring_sections(&self) -> Vec<Section> {

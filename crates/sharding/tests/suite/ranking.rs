@@ -1,6 +1,7 @@
 //! What decides between models. Each test changes one fact, and the advice has to change with it.
 
 use crate::{advice, keys};
+use faultline_sharding::Choice;
 use faultline_sharding::advice::ChangeKind;
 
 fn best(tables: &str, queries: &str) -> String {
@@ -127,4 +128,34 @@ fn adding_the_proposed_tenant_column_keeps_every_query_on_one_shard() {
     let after =
         advice(&tables, &queries.replace("= o.id", "= o.id AND i.shop_id = o.shop_id")).candidates.remove(0);
     assert_eq!((after.single_shard_share, after.changes), (1.0, Vec::new()));
+}
+
+#[test]
+fn the_best_model_lists_all_changes_that_lead_to_the_tenant() {
+    let tables = "CREATE TABLE accounts (id BIGINT PRIMARY KEY); -- 20k rows
+        CREATE TABLE contacts (id BIGINT PRIMARY KEY, account_id BIGINT, name TEXT); -- 40M rows
+        CREATE TABLE chats (id BIGINT PRIMARY KEY, account_id BIGINT, contact_id BIGINT, at INT); -- 60M rows
+        CREATE TABLE messages (id BIGINT PRIMARY KEY, account_id BIGINT, chat_id BIGINT); -- 900M rows
+        CREATE TABLE files (id BIGINT PRIMARY KEY, account_id BIGINT, message_id BIGINT); -- 50M rows";
+    let queries = |join: &str, condition: &str| {
+        format!(
+            "-- 50 calls\nSELECT k.name FROM chats c JOIN contacts k ON k.id = c.contact_id{join} WHERE c.account_id = ? LIMIT 25;
+             -- 80 calls\nSELECT * FROM messages WHERE chat_id = ?{condition};
+             -- 40 calls\nSELECT * FROM files WHERE message_id IN (?, ?){condition};
+             -- 20 calls\nUPDATE chats SET at = ? WHERE id = ?{condition};"
+        )
+    };
+    let before = advice(tables, &queries("", ""));
+    let printed = Vec::from_iter(before.sections(Choice::Candidate(0)).into_iter().flat_map(|own| own.lines));
+    for change in [
+        "add chats.account_id = contacts.account_id to the join",
+        "add messages.account_id to the WHERE",
+        "add files.account_id to the WHERE",
+        "knows chats.account_id",
+    ] {
+        assert_eq!(printed.iter().filter(|own| own.contains(change)).count(), 1, "{change} in {printed:#?}");
+    }
+    let after = advice(tables, &queries(" AND k.account_id = c.account_id", " AND account_id = ?"));
+    let best = &after.candidates[0];
+    assert_eq!((&best.title[..], best.single_shard_share, &after.tenant), ("account_id", 1.0, &None));
 }
