@@ -57,6 +57,45 @@ fn unique_key(known: &Known, table: usize, tables: &Tables) -> Option<Vec<usize>
         .cloned()
 }
 
+/// Returns whether each row of `table` has at most one partner in `other`: their join completes a unique key there.
+fn is_to_one(outline: &Outline, known: &Known, [table, other]: [usize; 2], tables: &Tables) -> bool {
+    let is_joined = |id: ColumnId| joined(outline).any(|(own, partner)| own.table == table && partner == id);
+    let is_given = |id: ColumnId| known.get(&id).is_some_and(|values| values.starts_with('='));
+    tables.columns.schema.tables[other].unique_keys().any(|key| {
+        let mut key = key.iter().map(|column| ColumnId { table: other, column: *column });
+        key.clone().any(is_joined) && key.all(|id| is_joined(id) || is_given(id))
+    })
+}
+
+/// Returns the column by which `table` can keep copies of the columns of `other`: it is joined with that table's
+/// primary key, and no third table is joined with that table.
+fn copying_column(outline: &Outline, [table, other]: [usize; 2], tables: &Tables) -> Option<ColumnId> {
+    let pairs = || joined(outline).filter(|(own, _)| own.table == other);
+    let key = &tables.columns.schema.tables[other].primary_key;
+    let (_, by) = pairs().find(|(own, _)| *key == [own.column])?;
+    pairs().all(|(_, partner)| partner.table == table).then_some(by)
+}
+
+/// Makes a read return copies of the columns of `other`, which its column `by` refers to.
+fn add_copies(
+    outline: &Outline,
+    mentions: &Mentions,
+    (by, other): (ColumnId, usize),
+    read: &mut Read,
+    tables: &mut Tables,
+) {
+    let key = tables.columns.schema.tables[other].primary_key[0];
+    // Joined rows are taken to agree in further keys, such as their tenant.
+    let compared = joined(outline).map(|(own, _)| own).filter(|own| !tables.columns.is_key(*own));
+    let tested = outline.conditions.iter().map(|own| own.column).chain(compared);
+    let tested = Vec::from_iter(tested.filter(|own| own.table == other).map(|own| own.column));
+    read.is_filtered |= !tested.is_empty();
+    for column in needed_columns(outline, mentions, other, tables).into_iter().chain(tested) {
+        let original = ColumnId { table: other, column };
+        read.needed.insert(if column == key { by.column } else { tables.copied_column(by, original) });
+    }
+}
+
 fn conditions(known: &Known, table: usize, columns: &[usize], tables: &Tables) -> Vec<String> {
     let name = |column: &usize| &tables.schema.tables[table].columns[*column].name;
     columns
@@ -146,8 +185,15 @@ impl Draft {
             let rows = |table: usize| {
                 tables.columns.rows(table) / tables.columns.key_values(table, &known_columns(known, table))
             };
-            let rank =
-                |place: &usize| (known_columns(known, open[*place]).is_empty(), rows(open[*place]) as u64);
+            // A table that other rows refer to is read after those, unless one of its rows is named.
+            let is_looked_up = |table: usize| {
+                unique_key(known, table, tables).is_none()
+                    && open.iter().any(|other| is_to_one(outline, known, [*other, table], tables))
+            };
+            let rank = |place: &usize| {
+                let table = open[*place];
+                (known_columns(known, table).is_empty(), is_looked_up(table), rows(table) as u64)
+            };
             let table = open.remove((0..open.len()).min_by_key(rank).unwrap_or(0));
             let needed = needed_columns(outline, mentions, table, tables);
             let mut read = Read { needed, is_filtered: !mentions.tested.is_empty(), ..Read::default() };
@@ -169,27 +215,21 @@ impl Draft {
                 key.into_iter().all(|column| known[&ColumnId { table, column }].starts_with('='))
             });
             for (own, partner) in joined(outline).filter(|(own, _)| own.table == table) {
-                let is_lookup = tables.columns.schema.tables[partner.table].primary_key == [partner.column];
-                if !open.contains(&partner.table) || known.contains_key(&partner) {
-                    read.needed.insert(own.column);
-                } else if is_one {
+                let pair = [table, partner.table];
+                let copying = copying_column(outline, pair, tables).filter(|_| !is_one);
+                let is_found = !open.contains(&partner.table) || known.contains_key(&partner);
+                if !is_found && copying == Some(own) {
+                    add_copies(outline, mentions, (own, partner.table), &mut read, tables);
+                    open.retain(|other| *other != partner.table);
+                } else if !is_found
+                    && (is_one || copying.is_none() && is_to_one(outline, known, pair, tables))
+                {
                     read.passed.insert(own.column);
                     known.insert(partner, format!("= :{}", alias(own, tables)));
-                } else if is_lookup
-                    && joined(outline).filter(|(own, _)| own.table == partner.table).count() == 1
-                {
-                    let filtered = outline.conditions.iter().filter(|own| own.column.table == partner.table);
-                    let mut originals = needed_columns(outline, mentions, partner.table, tables);
-                    originals.extend(filtered.map(|own| own.column.column));
-                    for column in originals {
-                        let is_key = column == partner.column;
-                        read.needed.insert(if is_key {
-                            own.column
-                        } else {
-                            tables.copied_column(own, ColumnId { column, ..partner })
-                        });
-                    }
-                    open.retain(|other| *other != partner.table);
+                    let name = &tables.schema.tables[partner.table].name;
+                    self.note_if(!is_one, text!("shard.ring.note.each-partner", table = name));
+                    read.is_filtered |=
+                        !is_one && outline.conditions.iter().any(|own| open.contains(&own.column.table));
                 } else {
                     read.needed.insert(own.column);
                 }

@@ -2,6 +2,7 @@
 
 use crate::advice;
 use faultline_query::open;
+use faultline_sharding::advice::RingQuery;
 use faultline_tables::database::{Detail, Source, StoreSource};
 use faultline_tables::trial::Reach;
 use std::collections::BTreeSet;
@@ -70,4 +71,35 @@ fn a_copy_has_every_column_that_a_query_uses_in_any_way() {
     }
     let ring = advice(tables, "UPDATE notes SET seen = NOW() WHERE owner = ? AND seen IS NULL").ring;
     assert_eq!(ring.queries[0].upkeep, ["UPDATE notes_by_owner SET seen = ? WHERE owner = ? AND id = ?"]);
+}
+
+#[test]
+fn a_join_that_includes_a_primary_key_finds_one_partner_for_each_row() {
+    let tables = |key: &str| {
+        format!(
+            "CREATE TABLE accounts (id BIGINT PRIMARY KEY); -- 2k rows
+             CREATE TABLE contacts (id BIGINT, account_id BIGINT, name TEXT, PRIMARY KEY ({key})); -- 40M rows
+             CREATE TABLE chats (id BIGINT PRIMARY KEY, account_id BIGINT, contact_id BIGINT); -- 60M rows"
+        )
+    };
+    let copied = [
+        "SELECT id, account_id, contact_name FROM chats_by_account_id WHERE account_id = :account_id_1 LIMIT 25",
+    ];
+    for join in [
+        "k.id = c.contact_id AND k.account_id = c.account_id",
+        "k.account_id = c.account_id AND k.id = c.contact_id",
+    ] {
+        let query = format!(
+            "SELECT c.id, k.name FROM chats c JOIN contacts k ON {join} WHERE c.account_id = ? LIMIT 25"
+        );
+        let [single, composite] = ["id", "account_id, id"].map(|key| advice(&tables(key), &query).ring);
+        assert_eq!((single.unanswerable, composite.unanswerable), (vec![], vec![]));
+        assert_eq!(single.queries[0].statements, copied);
+        let RingQuery { statements, notes, .. } = &composite.queries[0];
+        assert!(
+            statements[1]
+                .ends_with("FROM contacts WHERE account_id = :account_id_1 AND id = :chats_contact_id")
+        );
+        assert!(notes.iter().any(|own| own.contains("for each row")));
+    }
 }
