@@ -43,7 +43,6 @@ pub fn draft(workload: &Workload) -> Ring {
             }
         }
     }
-    drafts.iter().flat_map(|(_, draft)| &draft.writes).for_each(|write| tables.index_copies_of(write));
     (ring.tables, ring.table_count) = tables.declarations();
     while let Some((place, reason)) = first_refusal(&ring.tables, &drafts) {
         ring.unanswerable.push(unanswerable(drafts.remove(place).0, reason));

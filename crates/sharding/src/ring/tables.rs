@@ -188,6 +188,7 @@ impl<'t> Tables<'t> {
     }
 
     /// Returns the column in which a table keeps a copy of `original`, from the row that its column `by` refers to.
+    /// An index on `by` lets a write of the original find its copies, whether or not the log has such a write.
     pub fn copied_column(&mut self, by: ColumnId, original: ColumnId) -> usize {
         self.use_table(original.table, &[]);
         let (source, copy) =
@@ -195,6 +196,11 @@ impl<'t> Tables<'t> {
         let Column { name, type_name, .. } = &source.columns[original.column];
         let (name, type_name) = (format!("{}_{name}", source.name.trim_end_matches('s')), type_name.clone());
         let holder = &mut self.schema.tables[by.table];
+        let columns = vec![by.column];
+        if holder.shard_key != columns && holder.indexes.iter().all(|own| own.columns != columns) {
+            let name = format!("{}_{}_idx", holder.name, holder.columns[by.column].name);
+            holder.indexes.push(Index { name, columns, is_unique: false, is_global: false });
+        }
         holder.columns.iter().position(|own| own.copy == copy).unwrap_or_else(|| {
             holder.columns.push(Column {
                 copy,
@@ -216,22 +222,6 @@ impl<'t> Tables<'t> {
             write.verb == Verb::Update && of.table == write.table && write.columns.contains(&of.column)
         };
         all.filter(|(_, copy)| is_changed(copy.of)).collect()
-    }
-
-    /// Adds the secondary indexes by which a write finds the rows that have copies of its columns.
-    pub fn index_copies_of(&mut self, write: &Write) {
-        for (id, copy) in self.changed_copies(write) {
-            let holder = &mut self.schema.tables[id.table];
-            if holder.shard_key != [copy.by] && holder.indexes.iter().all(|own| own.columns != [copy.by]) {
-                let name = format!("{}_{}_idx", holder.name, holder.columns[copy.by].name);
-                holder.indexes.push(Index {
-                    name,
-                    columns: vec![copy.by],
-                    is_unique: false,
-                    is_global: false,
-                });
-            }
-        }
     }
 
     /// Returns the statements that keep the copies up to date after a write.

@@ -103,3 +103,14 @@ fn a_join_that_includes_a_primary_key_finds_one_partner_for_each_row() {
         assert!(notes.iter().any(|own| own.contains("for each row")));
     }
 }
+
+#[test]
+fn a_copied_column_can_be_kept_up_to_date_although_the_log_never_writes_it() {
+    let query =
+        "SELECT v.title, c.name FROM videos v JOIN channels c ON c.id = v.channel_id WHERE v.`order` = ?";
+    let tables = advice(TABLES, query).ring.tables;
+    assert!(
+        tables.contains("copy of channels.name") && tables.contains("ON videos (channel_id);"),
+        "{tables}"
+    );
+}
