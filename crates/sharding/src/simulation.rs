@@ -81,7 +81,7 @@ impl Advice {
         sent.map(|own| (own.name.clone(), json!({"share": share(own), "steps": [own.text]}))).collect()
     }
 
-    fn design(&self, schema: &str, choice: Choice, requests: &Map<String, Value>) -> Value {
+    fn design(&self, schema: &str, choice: Choice, is_alone: bool, requests: &Map<String, Value>) -> Value {
         let (tables, nodes) = (self.tables(schema, choice), |each: f64, most: f64| {
             (self.rate_per_s / each).ceil().clamp(2.0, most) as u32
         });
@@ -99,8 +99,10 @@ impl Advice {
         };
         let service =
             json!({"name": "Service", "nodes": nodes(REQUESTS_PER_PROCESS, 64.0), "pool_size": 200});
-        let rank =
-            if let Choice::Candidate(place) = choice { format!("{}. ", place + 1) } else { String::new() };
+        let rank = match choice {
+            Choice::Candidate(place) if !is_alone => format!("{}. ", place + 1),
+            _ => String::new(),
+        };
         let name = String::from_iter((rank + &self.title(choice)).chars().take(NAME_CHARS_MAX));
         json!({"design": {
             "name": name.trim_end(),
@@ -119,7 +121,7 @@ impl Advice {
             "version": 1, "name": "shard-keys", "title": text!("shard.scenario.title"), "question": text!("shard.scenario.question"),
             "duration_ms": SAVED_MS.max(self.duration_ms),
             "workload": {"rate_per_s": (self.rate_per_s * share).round().max(1.0), "keys": 1, "requests": requests},
-            "clusters": Vec::from_iter(choices.iter().map(|choice| self.design(schema, *choice, &requests))),
+            "clusters": Vec::from_iter(choices.iter().map(|choice| self.design(schema, *choice, choices.len() == 1, &requests))),
         })
     }
 

@@ -38,20 +38,22 @@ impl Sharding {
                     <button class={is_outdated.then_some("primary")} onclick={self.act.reform(|_| Act::Advise)}>{ text!("shard.page.advise") }</button>
                 </div>
                 if let Some((words, true)) = self.notice.clone() { <p class="tables-notice refused" role="alert">{ words }</p> }
-                if let Some(advice) = &self.advice { { self.designs(advice, is_outdated, is_running) } }
+                if let Some(advice) = &self.advice { { self.designs(advice, props, is_outdated, is_running) } }
             </section>
         }
     }
 
-    fn designs(&self, advice: &Advice, is_outdated: bool, is_running: bool) -> Html {
+    fn designs(&self, advice: &Advice, props: &ShardingPanel, is_outdated: bool, is_running: bool) -> Html {
         let title = |&Row { choice, ref title, .. }: &Row| {
             let is_chosen = (choice == self.choice).to_string();
             Node::Slot(
                 html! { <button aria-pressed={is_chosen} onclick={self.act.reform(move |_| Act::Choose(choice))}>{ title.clone() }</button> },
             )
         };
+        let opens_scenario = self.opens_scenario(props);
         let usage = match self.choice {
             Choice::Ring => text!("shard.page.use-ring").to_string(),
+            choice if opens_scenario => text!("shard.page.use-alone", title = advice.title(choice)),
             choice => text!("shard.page.use", title = advice.title(choice)),
         };
         let sections = advice.sections(self.choice).into_iter().chain(advice.input_sections());
@@ -62,6 +64,7 @@ impl Sharding {
                     <button class={(!is_outdated).then_some("primary")} disabled={is_outdated} onclick={self.act.reform(|_| Act::Use)}>{ usage }</button>
                     <button disabled={is_outdated} onclick={self.act.reform(|_| Act::Compare)}>{ text!("shard.page.compare") }</button>
                     <button disabled={is_running} onclick={self.act.reform(|_| Act::SaveReport)}>{ text!("shard.page.report") }</button>
+                    if opens_scenario { <p class="hint">{ text!("shard.page.leaves") }</p> }
                 </div>
                 <div class="sharding-sections">{ for sections.map(|own| render(section(own))) }</div>
                 <p class="hint">{ advice.legend() }</p>

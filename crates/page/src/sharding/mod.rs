@@ -227,6 +227,12 @@ impl Sharding {
         !has_queries || posed.shards != self.shards || tables != posed.tables && !is_applied()
     }
 
+    /// Returns whether the chosen design gets a scenario of its own. Other designs could not answer new queries.
+    fn opens_scenario(&self, props: &ShardingPanel) -> bool {
+        let is_alone = props.scenario["clusters"].as_array().is_some_and(|all| all.len() == 1);
+        self.choice == Choice::Ring || self.queries.is_some() && !is_alone
+    }
+
     fn perform(&mut self, act: Act, props: &ShardingPanel) -> Result<(), String> {
         let known = self.posed.as_ref().zip(self.advice.as_deref());
         match (act, known) {
@@ -250,9 +256,7 @@ impl Sharding {
             (Act::Heard(reply), _) => self.hear(reply).inspect_err(|_| self.worker.end())?,
             (Act::Choose(choice), _) => self.choice = choice,
             (Act::Use, Some((posed, advice))) => {
-                let is_alone = props.scenario["clusters"].as_array().is_some_and(|all| all.len() == 1);
-                // Other designs could not answer new queries.
-                if self.choice == Choice::Ring || self.queries.is_some() && !is_alone {
+                if self.opens_scenario(props) {
                     return props.open(&advice.scenario(&posed.tables, &[self.choice]));
                 }
                 props.change.emit(self.with_model(props, posed, advice)?);

@@ -140,3 +140,14 @@ fn the_ring_has_as_many_nodes_as_the_database_has_servers() {
     let (database, ring) = (&store(0)["database"], &store(1)["ring"]);
     assert_eq!([&database["hash_shards"], &database["replicas"], &ring["nodes"]], [8, 1, 16]);
 }
+
+#[test]
+fn a_design_has_its_rank_in_its_name_only_beside_others() {
+    let advice = advice(COMMERCE.0, COMMERCE.1);
+    let name =
+        |choices: &[Choice]| advice.scenario(COMMERCE.0, choices)["clusters"][0]["design"]["name"].clone();
+    assert_eq!(
+        [name(&[Choice::Candidate(0)]), name(&advice.comparable())],
+        ["customer_id", "1. customer_id"]
+    );
+}
