@@ -13,9 +13,8 @@ use faultline_tables::schema::ColumnId;
 use faultline_texts::{separator, text};
 use std::collections::BTreeMap;
 
-/// A title names the keys of the groups until they have this share of the work, but at most this many.
+/// A title names one key if its tables have this share of the work. Otherwise it names two, and counts all others.
 const TITLE_SHARE: f64 = 0.8;
-const TITLE_KEYS_MAX: usize = 2;
 /// A key gets a warning if it puts this many times an even share on one shard.
 const IMBALANCE_WARNED: f64 = 1.3;
 
@@ -56,24 +55,17 @@ fn title(search: &Search, model: &Model, groups: &[Tables]) -> String {
     let schema = search.workload.schema();
     let has_primary_key =
         |table: &usize| schema.tables[*table].primary_key.first() == model[*table].shard_key.first();
-    let (all, mut named, mut keys) = (groups.iter().map(|own| own.work).sum::<f64>(), 0.0, Vec::new());
-    for group in groups {
-        if keys.is_empty() || named < TITLE_SHARE * all {
-            named += group.work;
-            keys.push(group.key.as_str());
-        }
-    }
+    let all: f64 = groups.iter().map(|own| own.work).sum();
     let is_default =
         groups.iter().flat_map(|own| &own.members).all(has_primary_key) && *model == search.declared();
-    match keys.len() {
-        0 => text!("shard.title.reference").to_string(),
-        count if count > 1 && is_default => text!("shard.title.primary-keys").to_string(),
-        1..=TITLE_KEYS_MAX => keys.join(" + "),
-        count => text!(
-            "shard.title.more",
-            keys = keys[..TITLE_KEYS_MAX].join(" + "),
-            count = count - TITLE_KEYS_MAX
-        ),
+    match groups {
+        [] => text!("shard.title.reference").to_string(),
+        [first, ..] if first.work >= TITLE_SHARE * all => first.key.clone(),
+        _ if is_default => text!("shard.title.primary-keys").to_string(),
+        all => {
+            let keys = Vec::from_iter(all.iter().take(2).map(|own| own.key.as_str())).join(" + ");
+            if all.len() > 2 { text!("shard.title.more", keys, count = all.len() - 2) } else { keys }
+        }
     }
 }
 

@@ -78,9 +78,13 @@ fn outlines(database: &dyn Database) -> Vec<Outline> {
     statements.map(|own| own.outline().clone()).collect()
 }
 
-/// Returns whether a statement has tables, and none that holds the entries of a global index.
-fn are_declared(tables: &[usize], schema: &Schema) -> bool {
-    !tables.is_empty() && tables.iter().all(|table| !schema.tables[*table].is_index)
+/// Checks that a statement has tables, and none that holds the entries of a global index.
+fn check_tables(tables: &[usize], schema: &Schema) -> Result<(), String> {
+    match tables.iter().map(|table| &schema.tables[*table]).find(|own| own.is_index) {
+        Some(index) => Err(text!("shard.unused.index", table = index.name)),
+        None if tables.is_empty() => Err(text!("shard.unused.no-table").to_string()),
+        None => Ok(()),
+    }
 }
 
 /// Returns the first form of a statement that the database accepts, or else why it refuses the statement as logged.
@@ -91,10 +95,7 @@ fn accept(database: &dyn Database, logged: &Statement) -> Result<Accepted, Strin
             with_request(database.source(), std::slice::from_ref(&text)).map_err(|error| error.message)?;
         let (outline, parameters) =
             database.outline(&text).unwrap_or_else(|| (outlines(&*opened).swap_remove(0), Vec::new()));
-        let has_tables = are_declared(&outline.tables, database.schema());
-        has_tables
-            .then_some(Accepted { statement, outline, parameters })
-            .ok_or(text!("shard.unused.no-table").to_string())
+        check_tables(&outline.tables, database.schema()).map(|()| Accepted { statement, outline, parameters })
     };
     if let Some(Ok(accepted)) = logged.with_id().map(attempt) {
         return Ok(accepted);
@@ -216,9 +217,7 @@ impl Query {
         let fragments = what_if.plan(&[]).map_err(|error| error.message)?;
         let tables = BTreeSet::from_iter(fragments.into_iter().flatten().flat_map(|own| own.tables));
         let tables = Vec::from_iter(tables);
-        if !are_declared(&tables, &columns.schema) {
-            return Err(text!("shard.unused.no-table").to_string());
-        }
+        check_tables(&tables, &columns.schema)?;
         let trial = try_out(source, &text).or_else(|problem| {
             let loose = request_text(tied(accepted, columns, true));
             try_out(source, &loose).inspect(|_| text = loose).map_err(|_| problem)

@@ -45,6 +45,7 @@ fn what_cannot_be_used_is_listed_with_its_line_and_the_rest_goes_on() {
     assert_eq!(queries(&advice), [(8, 9.0, READ), (14, 2.0, DELETE)]);
     assert_eq!(unused_lines(&advice), [1, 2, 3, 5, 6, 13]);
     assert!(advice.unused[0].reason.contains("nope"));
+    assert_eq!(advice.unused[2].reason, "it names no table");
     assert!(
         matches!(advise(&problem(TABLES, "VACUUM;")), Err(Error::NoQueries(unused)) if unused.len() == 1)
     );

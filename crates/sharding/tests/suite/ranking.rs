@@ -159,3 +159,13 @@ fn the_best_model_lists_all_changes_that_lead_to_the_tenant() {
     let best = &after.candidates[0];
     assert_eq!((&best.title[..], best.single_shard_share, &after.tenant), ("account_id", 1.0, &None));
 }
+
+#[test]
+fn a_title_counts_all_keys_that_it_does_not_name() {
+    let (mut tables, mut queries) = (String::new(), String::new());
+    for (name, calls) in [("a", 50), ("b", 40), ("c", 5), ("d", 3), ("e", 2)] {
+        tables += &format!("CREATE TABLE t_{name} (id BIGINT PRIMARY KEY, {name} BIGINT); -- 9M rows\n");
+        queries += &format!("-- {calls} calls\nSELECT id FROM t_{name} WHERE {name} = ?;\n");
+    }
+    assert_eq!(advice(&tables, &queries).candidates[0].title, "a + b + 3 more keys");
+}
