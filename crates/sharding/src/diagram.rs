@@ -17,7 +17,9 @@ const GAP: (f32, f32) = (36.0, 24.0);
 /// The number of parallel lanes for lines in a gap, and the distance between them.
 const LANES: usize = 3;
 const LANE_WIDTH: f32 = 5.0;
-/// Up to this many tables, all lines are drawn, and a card has up to this many rows.
+/// With more references, dashed lines would merge, so only the chosen table shows those that are not declared.
+const FEW_REFERENCES: usize = 10;
+/// Up to this many tables, all declared references are drawn, and a card has up to this many rows.
 const FEW_TABLES: usize = 12;
 const ROWS_OF_FEW: usize = 9;
 /// The most rows of a card among many.
@@ -170,10 +172,11 @@ impl Diagram {
             height += row.iter().map(|card| card.height).fold(0.0, f32::max) + GAP.1;
         }
         let mut diagram = Diagram { card_width, height, cards, lines: Vec::new() };
-        let drawn = references.iter().filter(|own| has_few || is_of_chosen(own));
-        diagram.lines = drawn
-            .map(|(from, to)| diagram.line(*from, *to, schema.column(*from).references.is_some()))
-            .collect();
+        let is_declared = |from: ColumnId| schema.column(from).references.is_some();
+        let is_always_drawn =
+            |from: ColumnId| has_few && (is_declared(from) || references.len() <= FEW_REFERENCES);
+        let drawn = references.iter().filter(|own| is_always_drawn(own.0) || is_of_chosen(own));
+        diagram.lines = drawn.map(|(from, to)| diagram.line(*from, *to, is_declared(*from))).collect();
         diagram
     }
 

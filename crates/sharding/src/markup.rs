@@ -14,6 +14,11 @@ table { width: 100%; margin: .8rem 0; } th, td { text-align: left; padding: .3re
 th:first-child { white-space: normal; font-weight: 600; } ul { margin: 0; padding-left: 1.2rem; } li, td { overflow-wrap: anywhere; }
 pre { margin: .3rem 0; padding: .6rem; background: #fff; border-radius: 8px; white-space: pre-wrap; overflow-wrap: anywhere; font-size: .8rem; }
 .shard-bars { display: inline-block; width: 6rem; height: 1.4rem; margin-right: .4rem; vertical-align: bottom; fill: #0072b2; } .refused { color: #b91f37; }
+@media screen and (max-width: 52rem) {
+  thead { display: none; } tbody tr { display: grid; grid-template-columns: 1fr 1fr; gap: .3rem .8rem; padding: .5rem; }
+  th, td { padding: 0; } td:not(:last-child) { white-space: normal; } tbody th, td:nth-child(4), td:last-child { grid-column: 1 / -1; }
+  td::before { content: attr(data-heading); display: block; color: #5a6373; font-size: .75rem; }
+}
 @media print { body { margin: 0; background: none; } details:not([open]) { display: none; } }
 ";
 

@@ -41,7 +41,8 @@ fn no_card_overlaps_another_or_lies_under_a_line_at_any_width() {
                 );
                 assert!(chosen != Some(card.table) || card.hidden == 0);
             }
-            assert_eq!(lines.is_empty(), chosen.is_none() && cards.len() == 100);
+            // One schema has too many tables for all lines, and the other too many references that are not declared.
+            assert_eq!(lines.is_empty(), chosen.is_none());
             for line in &lines {
                 assert!(
                     line.points.iter().all(|(x, y)| (0.0..=width).contains(x) && (0.0..=height).contains(y)),
@@ -56,6 +57,19 @@ fn no_card_overlaps_another_or_lies_under_a_line_at_any_width() {
             }
         }
     }
+}
+
+#[test]
+fn among_many_references_only_the_chosen_table_shows_those_that_are_not_declared() {
+    let lines = |count: usize, chosen: Option<usize>| {
+        let children = (0..count)
+            .map(|own| format!("CREATE TABLE t{own} (id INT PRIMARY KEY, shop_id INT, user_id INT);"));
+        let tables = "CREATE TABLE shops (id INT PRIMARY KEY); CREATE TABLE users (id INT PRIMARY KEY, shop_id INT REFERENCES shops);";
+        let database =
+            sharded(&(tables.to_string() + &String::from_iter(children)), Syntax::MySql, "SELECT 1");
+        Diagram::new(database.schema(), 0, 1_230.0, chosen).lines.len()
+    };
+    assert_eq!([lines(4, None), lines(5, None), lines(5, Some(2))], [9, 1, 3]);
 }
 
 #[test]
