@@ -74,11 +74,14 @@ impl Mentions {
             };
             let begins_item = before.is_some_and(|own| *own == Token::Comma || clause_of(own).is_some());
             let is_assigned = clause == Clause::Assignments && begins_item && after == Some(&Token::Eq);
+            let is_alias = before.is_some_and(|own| {
+                is_as(own) || outline.tables.iter().any(|table| is_name(own, name(*table)))
+            });
             match token {
                 Token::LParen => outer.push(clause),
                 Token::RParen => clause = outer.pop().unwrap_or(clause),
                 _ if let (None, Some(next)) = (qualifier, clause_of(token)) => clause = next,
-                _ if is_assigned || before.is_some_and(is_as) => {}
+                _ if is_assigned || is_alias => {}
                 Token::Word(word) if !matches!(after, Some(Token::LParen | Token::Period)) => {
                     let mut tables = outline.tables.clone();
                     let is_meant =

@@ -13,6 +13,9 @@ const SCANNED_ROWS_MAX: f64 = 1_000.0;
 /// The rows of a partition above which Cassandra's operators split it.
 const PARTITION_ROWS_MAX: f64 = 100_000.0;
 
+/// Most rows for each of which the application looks up a partner.
+const LOOKUPS_MAX: f64 = 100.0;
+
 /// The CQL for one query.
 #[derive(Default)]
 pub struct Draft {
@@ -42,6 +45,10 @@ fn joined(outline: &Outline) -> impl Iterator<Item = (ColumnId, ColumnId)> {
         .iter()
         .flat_map(|[one, other]| [(*one, *other), (*other, *one)])
         .filter(|(one, other)| one.table != other.table)
+}
+
+fn has_totals(outline: &Outline) -> bool {
+    outline.returned.iter().any(|(_, item)| matches!(item, Item::Total(..)))
 }
 
 fn known_columns(known: &Known, table: usize) -> Vec<usize> {
@@ -185,9 +192,12 @@ impl Draft {
             let rows = |table: usize| {
                 tables.columns.rows(table) / tables.columns.key_values(table, &known_columns(known, table))
             };
-            // A table that other rows refer to is read after those, unless one of its rows is named.
+            // A table that other rows refer to is read after those, unless it has a key or an equality of its own.
             let is_looked_up = |table: usize| {
+                let is_joined =
+                    |column: usize| joined(outline).any(|(own, _)| own == ColumnId { table, column });
                 unique_key(known, table, tables).is_none()
+                    && known_columns(known, table).into_iter().all(is_joined)
                     && open.iter().any(|other| is_to_one(outline, known, [*other, table], tables))
             };
             let rank = |place: &usize| {
@@ -211,6 +221,8 @@ impl Draft {
                     table = tables.columns.schema.tables[table].name
                 ));
             }
+            let limit = outline.limit.filter(|_| !has_totals(outline));
+            let has_few = rows(table).min(limit.map_or(f64::MAX, |own| own as f64)) <= LOOKUPS_MAX;
             let is_one = unique_key(known, table, tables).is_some_and(|key| {
                 key.into_iter().all(|column| known[&ColumnId { table, column }].starts_with('='))
             });
@@ -222,7 +234,7 @@ impl Draft {
                     add_copies(outline, mentions, (own, partner.table), &mut read, tables);
                     open.retain(|other| *other != partner.table);
                 } else if !is_found
-                    && (is_one || copying.is_none() && is_to_one(outline, known, pair, tables))
+                    && (is_one || has_few && copying.is_none() && is_to_one(outline, known, pair, tables))
                 {
                     read.passed.insert(own.column);
                     known.insert(partner, format!("= :{}", alias(own, tables)));
@@ -327,8 +339,8 @@ impl Draft {
         let items = Vec::from_iter(needed.into_iter().map(name).chain(aliased)).join(", ");
         let mut text = format!("SELECT {items} FROM {holder} WHERE {}", tests.join(" AND "));
         text.extend(sorted.map(|(column, direction)| format!(" ORDER BY {} {direction}", name(column))));
-        let has_totals = outline.returned.iter().any(|(_, item)| matches!(item, Item::Total(..)));
-        let limit = outline.limit.filter(|limit| *limit > 0 && is_exact && !has_totals && unique.is_none());
+        let limit =
+            outline.limit.filter(|limit| *limit > 0 && is_exact && !has_totals(outline) && unique.is_none());
         text.extend(limit.map(|limit| format!(" LIMIT {}", limit.min(i32::MAX as u64))));
         self.statements.push(text);
     }

@@ -60,6 +60,7 @@ fn a_copy_has_every_column_that_a_query_uses_in_any_way() {
         ("SELECT id FROM notes n WHERE owner = ? AND (n.a = ? OR body LIKE ?) LIMIT 5", "id, a, body"),
         ("SELECT id FROM notes WHERE owner = ? AND a = b LIMIT 5", "id, a, b"),
         ("SELECT COUNT(*) AS body FROM notes WHERE owner = ? GROUP BY a HAVING MAX(b) > 3", "a, b"),
+        ("SELECT a.id FROM notes a WHERE a.owner = ? AND a.seen IS NULL", "id, seen"),
         ("SELECT SUM(a * b) FROM notes WHERE owner = ?", "a, b"),
         ("SELECT id FROM unseen WHERE owner = ?", "id, owner, seen, a, b, body"),
         ("UPDATE notes SET a = ?, body = CONCAT(body, b) WHERE owner = ?", "b, body, id AS notes_id"),
@@ -101,6 +102,9 @@ fn a_join_that_includes_a_primary_key_finds_one_partner_for_each_row() {
                 .ends_with("FROM contacts WHERE account_id = :account_id_1 AND id = :chats_contact_id")
         );
         assert!(notes.iter().any(|own| own.contains("for each row")));
+        // Without its limit, the query would need a lookup for each of 30,000 rows.
+        let unlimited = advice(&tables("account_id, id"), &query.replace(" LIMIT 25", ""));
+        assert_eq!(unlimited.ring.unanswerable.len(), 1);
     }
 }
 
