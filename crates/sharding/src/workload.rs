@@ -149,6 +149,15 @@ impl Reading {
         };
         let first = Reading::new(problem, first);
         let second = (distance(&first) != (0, 0)).then(|| Reading::new(problem, second));
+        if let (Err(one), Some(Err(other))) = (&first, &second)
+            && one.line != other.line
+        {
+            let [mysql, postgresql] =
+                if hint == Some(Syntax::PostgreSql) { [other, one] } else { [one, other] };
+            let message =
+                text!("shard.error.both-dialects", problem = mysql.message, other = postgresql.to_string());
+            return Err(QueryError { message, ..mysql.clone() });
+        }
         second.filter(|second| distance(second) < distance(&first)).unwrap_or(first)
     }
 }

@@ -44,6 +44,10 @@ pub enum Draw {
     Amount {
         salt: u64,
     },
+    /// A text for a parameter that is compared with a computed one.
+    Text {
+        salt: u64,
+    },
     /// An earlier statement supplies it.
     Returned,
 }
@@ -61,6 +65,7 @@ impl Draw {
             }
             Draw::New { sampler, first } => sampler.value(first + serial),
             Draw::Amount { salt } => Value::Int(1 + (mix(seed ^ mix(*salt)) % 100) as i64),
+            Draw::Text { salt } => Value::Text((1 + mix(seed ^ mix(*salt)) % 100).to_string().into()),
             Draw::Returned => Value::Null,
         }
     }
@@ -93,6 +98,8 @@ pub struct Uses<'t> {
     returned: BTreeMap<usize, Type>,
     /// The parameters that are operands of arithmetic in an assignment.
     amounts: BTreeSet<usize>,
+    /// The parameters that are compared with a text, with its type.
+    texts: BTreeMap<usize, Type>,
 }
 
 /// Returns the parameter that an expression is, apart from casts and functions of it alone.
@@ -114,7 +121,13 @@ fn column_in(expr: &Expr) -> Option<(Source, usize)> {
 
 impl<'t> Uses<'t> {
     pub(super) fn new(tables: &'t Tables) -> Uses<'t> {
-        Uses { tables, all: Vec::new(), returned: BTreeMap::new(), amounts: BTreeSet::new() }
+        Uses {
+            tables,
+            all: Vec::new(),
+            returned: BTreeMap::new(),
+            amounts: BTreeSet::new(),
+            texts: BTreeMap::new(),
+        }
     }
 
     pub fn set_returned(&mut self, parameter: usize, ty: &Type) {
@@ -183,6 +196,11 @@ impl<'t> Uses<'t> {
             Op::In(_) | Op::Function(_) => Comparison::Equal,
             _ => return,
         };
+        let text = expr.arguments.iter().find(|own| own.ty.is_text() && parameter_in(own).is_none());
+        if let Some(text) = text.filter(|_| !matches!(expr.op, Op::Function(_))) {
+            let ty = text.ty.unlimited(self.tables.dialect);
+            self.texts.extend(expr.arguments.iter().filter_map(parameter_in).map(|own| (own, ty.clone())));
+        }
         let Some((side, (source, column))) =
             expr.arguments.iter().enumerate().find_map(|(side, own)| Some((side, column_in(own)?)))
         else {
@@ -354,6 +372,9 @@ impl<'t> Uses<'t> {
                     && let Some(draw) = self.draw(own) =>
             {
                 (draw, own.table.columns[own.column].ty.unlimited(self.tables.dialect))
+            }
+            _ if let Some(ty) = self.texts.get(&parameter) => {
+                (Draw::Text { salt: parameter as u64 }, ty.clone())
             }
             _ => (Draw::Amount { salt: parameter as u64 }, Type::INT),
         };

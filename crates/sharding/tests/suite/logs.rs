@@ -200,3 +200,22 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_parameter_that_is_compared_with_a_computed_text_is_a_text() {
+    let tables = "CREATE TABLE shops (id BIGSERIAL PRIMARY KEY, settings JSONB); -- 150 rows";
+    let advice = advice(tables, "query,calls\nSELECT id FROM shops WHERE settings ->> $1 = $2,5");
+    assert_eq!((advice.queries.len(), unused_lines(&advice)), (1, Vec::new()));
+    assert!(!advice.queries[0].text.contains("NULL"), "{}", advice.queries[0].text);
+}
+
+#[test]
+fn tables_that_fail_in_both_dialects_get_both_errors() {
+    let tables = "CREATE TABLE a (id INT);\nCREATE TABLE b (a INT REFERENCES a);\nCREATE TABLE c (id UUID DEFAULT gen_random_uuid())";
+    let message = advise(&problem(tables, READ)).unwrap_err().to_string();
+    assert!(
+        message.starts_with("line 3: ")
+            && message.contains("Read as PostgreSQL, the tables fail at line 2: "),
+        "{message}"
+    );
+}
