@@ -101,7 +101,7 @@ pub fn find(name: &str) -> Option<Bundled> {
 
 /// Former versions of lessons, oldest first. A lesson's hashes in `EARLIER` belong to its oldest version. A later
 /// version that differed only in wording is listed if its submissions did not yet record the hash of what it asks.
-const FORMER: [(&str, &str); 25] = [
+const FORMER: [(&str, &str); 30] = [
     ("latency-and-queues", include_str!("former/latency-and-queues.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag.md")),
     ("replication-and-lag", include_str!("former/replication-and-lag-2.md")),
@@ -109,6 +109,7 @@ const FORMER: [(&str, &str); 25] = [
     ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes.md")),
     ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes-2.md")),
     ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes-3.md")),
+    ("failover-and-lost-writes", include_str!("former/failover-and-lost-writes-4.md")),
     ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing.md")),
     ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing-2.md")),
     ("split-brain-and-fencing", include_str!("former/split-brain-and-fencing-3.md")),
@@ -123,10 +124,14 @@ const FORMER: [(&str, &str); 25] = [
     ("lamport-clocks", include_str!("former/lamport-clocks.md")),
     ("paxos", include_str!("former/paxos.md")),
     ("clocks-and-last-write-wins", include_str!("former/clocks-and-last-write-wins.md")),
+    ("clocks-and-last-write-wins", include_str!("former/clocks-and-last-write-wins-2.md")),
     ("lost-updates-and-isolation", include_str!("former/lost-updates-and-isolation.md")),
+    ("lost-updates-and-isolation", include_str!("former/lost-updates-and-isolation-2.md")),
     ("write-skew-and-deadlock", include_str!("former/write-skew-and-deadlock.md")),
+    ("write-skew-and-deadlock", include_str!("former/write-skew-and-deadlock-2.md")),
     ("choosing-a-shard-key", include_str!("former/choosing-a-shard-key.md")),
     ("indexes", include_str!("former/indexes.md")),
+    ("indexes", include_str!("former/indexes-2.md")),
 ];
 
 impl Bundled {

@@ -130,6 +130,9 @@ impl Task {
                 }),
             }
         }
+        // The conditions on a console are stand-ins for their sentences, so their values only say what is missing.
+        let is_typed = !self.solution.statements.is_empty();
+        rows.iter_mut().filter(|row| is_typed && row.holds).for_each(|row| row.measured = None);
         rows
     }
 

@@ -4,8 +4,11 @@ use crate::script::json_of;
 use faultline_cluster::console::{ConsoleClient, Exchange};
 use faultline_cluster::run::ClusterRun;
 use faultline_rows::answer::Output;
+use faultline_rows::key::Key;
+use faultline_tables::schema::ColumnId;
 use serde::Serialize;
 use serde_json::Value;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// Most rows of one result in a report.
 const ROWS_MAX: usize = 100;
@@ -31,6 +34,12 @@ pub struct ClientReport {
     pub lost_writes: usize,
     /// The last statement that has returned rows or none.
     pub last_read: StatementReport,
+    /// The last query before the client's last write. Without a write, that before its last other statement, such as
+    /// `ROLLBACK`. So looking at the result afterwards does not replace it.
+    pub deciding_read: StatementReport,
+    /// For each row, by a name such as `orders/105`: the number of its acknowledged writes, and of those that are lost.
+    pub written_rows: BTreeMap<String, usize>,
+    pub lost_rows: BTreeMap<String, usize>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
@@ -47,6 +56,8 @@ pub struct StatementReport {
     /// The first column of the first row, if that is a number.
     pub value: Option<f64>,
     pub affected: Option<u64>,
+    /// For each column, how often its `WHERE` compares that with given values.
+    pub conditions: BTreeMap<String, usize>,
     /// The number of shards that it has asked, up to 64.
     pub shards: u32,
     pub rows_examined: u64,
@@ -66,13 +77,33 @@ fn output_of(exchange: &Exchange) -> Option<&Output> {
     exchange.result.as_ref()?.1.as_ref().ok()
 }
 
+fn counted(names: impl Iterator<Item = String>) -> BTreeMap<String, usize> {
+    let mut counts = BTreeMap::new();
+    names.for_each(|name| *counts.entry(name).or_default() += 1);
+    counts
+}
+
 impl ClientReport {
     fn of(run: &ClusterRun, client: &ConsoleClient) -> ClientReport {
         let statements = Vec::from_iter(client.exchanges.iter().map(|own| StatementReport::of(run, own)));
         let count = |holds: fn(&StatementReport) -> bool| statements.iter().filter(|own| holds(own)).count();
         let is_read = |own: &StatementReport| !own.columns.is_empty() && own.affected.is_none();
         let errors = client.exchanges.iter().filter_map(|own| own.result.as_ref()?.1.as_ref().err());
+        let last_read = |end: usize| statements[..end].iter().rfind(|own| is_read(own));
+        let decision = statements.iter().rposition(|own| own.affected > Some(0));
+        let decision = decision.or_else(|| statements.iter().rposition(|own| !is_read(own)));
+        let deciding_read = decision.and_then(last_read).or(last_read(statements.len()));
+        let ids = run.blueprint().traffic.keys.row_ids();
+        // On a ring, one write of a row has a mark for each column.
+        let names = |marks: Vec<&Key>| {
+            BTreeSet::from_iter(marks.into_iter().filter_map(|mark| ids?.name(ids?.known(mark)?.0)))
+        };
         ClientReport {
+            written_rows: counted(
+                client.exchanges.iter().flat_map(|own| names(own.written.iter().collect())),
+            ),
+            lost_rows: counted(client.exchanges.iter().flat_map(|own| names(run.lost_writes_of(own)))),
+            deciding_read: deciding_read.cloned().unwrap_or_default(),
             reads: count(is_read),
             writes: count(|own| own.affected > Some(0)),
             errors: count(|own| own.error.is_some()),
@@ -80,7 +111,7 @@ impl ClientReport {
             conflicts: errors.filter(|error| error.state.starts_with("40")).count(),
             stale_reads: count(|own| own.is_stale),
             lost_writes: count(|own| own.is_lost),
-            last_read: statements.iter().rfind(|own| is_read(own)).cloned().unwrap_or_default(),
+            last_read: last_read(statements.len()).cloned().unwrap_or_default(),
             statements,
         }
     }
@@ -90,7 +121,10 @@ impl StatementReport {
     fn of(run: &ClusterRun, exchange: &Exchange) -> StatementReport {
         let (output, result) = (output_of(exchange), exchange.result.as_ref());
         let rows = output.map_or(&[][..], |own| &own.rows);
+        let name =
+            |own: ColumnId| Some(run.database()?.schema().tables[own.table].columns[own.column].name.clone());
         StatementReport {
+            conditions: counted(exchange.outline.conditions.iter().filter_map(|own| name(own.column))),
             text: exchange.text.clone(),
             at_ms: exchange.began.map(|own| own.as_ms_f64()),
             took_ms: result.zip(exchange.began).map(|((ended, _), began)| ended.since(began).as_ms_f64()),
@@ -106,7 +140,7 @@ impl StatementReport {
             shards: exchange.work.shards.count_ones(),
             rows_examined: exchange.work.rows_examined,
             is_stale: exchange.is_stale,
-            is_lost: run.has_lost_write_of(exchange),
+            is_lost: !run.lost_writes_of(exchange).is_empty(),
         }
     }
 }

@@ -319,6 +319,9 @@ impl Figure {
                     // A report omits sections that do not apply to its cluster. The cluster may itself be a
                     // field, hence depth 1.
                     None if depth <= 1 && OPTIONAL_GROUPS.contains(&step.as_str()) => &Value::Null,
+                    None if depth > 0 && KEYED_BY_DATA.contains(&self.path[depth - 1].as_str()) => {
+                        &Value::Null
+                    }
                     None => {
                         let names = fields.keys().cloned().collect();
                         return Err(Why::Unknown(UnknownName::new("figure", step, names)));
@@ -342,6 +345,9 @@ impl Figure {
 
 /// Sections of a cluster's report that are present only if the cluster has the corresponding part.
 const OPTIONAL_GROUPS: [&str; 5] = ["service", "storage", "errant", "script", "console"];
+
+/// Objects that have a field only for the rows or columns that a console's statements have used.
+const KEYED_BY_DATA: [&str; 3] = ["written_rows", "lost_rows", "conditions"];
 
 struct Parser<'a> {
     text: &'a str,

@@ -16,6 +16,7 @@ use faultline_rows::answer::{Output, Refusal, Reply, SqlError, Work};
 use faultline_rows::key::Key;
 use faultline_rows::value::Row;
 use faultline_tables::connection::{Connection, Next};
+use faultline_tables::outline::Outline;
 use faultline_workload::operation::{Cause, OperationId, OperationKind, Outcome};
 use faultline_workload::steps::Steps;
 use faultline_workload::transaction::{Open, TransactionId};
@@ -40,6 +41,7 @@ pub struct Exchange {
     pub work: Work,
     /// The table by whose wires it has travelled.
     pub table: Option<usize>,
+    pub outline: Outline,
     /// The marks of the rows that it has committed.
     pub written: Vec<Key>,
     /// On a ring, the row whose primary key it names.
@@ -250,6 +252,7 @@ impl Simulation {
                 Ok(Next::Run(statement)) => {
                     let exchange = client.exchange();
                     exchange.table = Some(statement.bound.statement.target().table);
+                    exchange.outline = statement.bound.statement.outline().clone();
                     exchange.named_row.clone_from(&statement.named_row);
                     self.watcher
                         .sql

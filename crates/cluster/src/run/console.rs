@@ -5,6 +5,7 @@ use super::second_runs::Act;
 use crate::measuring::console::{ConsoleClient, Exchange};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_node::table_rows::NodeRows;
+use faultline_rows::key::Key;
 use faultline_workload::operation::OperationId;
 use std::rc::Rc;
 
@@ -26,15 +27,17 @@ impl ClusterRun {
         &self.simulation.console
     }
 
-    /// Returns whether the ledger counts one of a statement's writes as lost.
-    pub fn has_lost_write_of(&self, exchange: &Exchange) -> bool {
+    /// Returns the marks of the rows whose write by a statement the ledger counts as lost.
+    pub fn lost_writes_of<'e>(&self, exchange: &'e Exchange) -> Vec<&'e Key> {
         let (Some(writes), Some(history)) = (&self.simulation.watcher.writes, self.sql_history()) else {
-            return false;
+            return Vec::new();
         };
         let ids = exchange.requests.iter().filter_map(|own| history.typed_request_of(*own));
-        let rows =
-            exchange.written.iter().filter_map(|mark| self.blueprint().traffic.keys.row_ids()?.known(mark));
-        rows.into_iter().any(|(row, _)| ids.clone().any(|id| writes.ledger.loss_of(row, id.0).is_some()))
+        let is_lost = |mark: &&Key| {
+            let row = self.blueprint().traffic.keys.row_ids().and_then(|all| all.known(mark));
+            row.is_some_and(|(row, _)| ids.clone().any(|id| writes.ledger.loss_of(row, id.0).is_some()))
+        };
+        exchange.written.iter().filter(is_lost).collect()
     }
 
     pub fn rows_at(&self, node: NodeId) -> NodeRows<'_> {

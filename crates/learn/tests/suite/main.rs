@@ -15,4 +15,5 @@ mod puzzles;
 mod sample_class;
 mod sample_hand_ins;
 mod scorm;
+mod sql_tasks;
 mod walkthroughs;
