@@ -258,7 +258,7 @@ impl Component for WithTraffic {
                 return false;
             }
             FigureMessage::ThemeChanged => self.player.change_colours(),
-            FigureMessage::Asked(message) => self.carry_out(message),
+            FigureMessage::Asked(message) => self.carry_out(props, message),
             FigureMessage::Design(change) => {
                 self.problem = None;
                 self.change_design(change);
@@ -270,7 +270,7 @@ impl Component for WithTraffic {
             FigureMessage::Toggle(kind) => self.toggle(props, kind),
             FigureMessage::Do(number) => {
                 if let Some(action) = props.figure.actions.get(number) {
-                    self.begin_or_lift(action.fault.clone(), action.for_ms);
+                    self.begin_or_lift(props, action.fault.clone(), action.for_ms);
                 }
             }
         }
@@ -502,7 +502,7 @@ impl WithTraffic {
     }
 
     /// Handles the playground commands that a figure supports.
-    fn carry_out(&mut self, message: Message) {
+    fn carry_out(&mut self, props: &Props, message: Message) {
         if let Message::Query(request) = message {
             return self.player.send_to_worker(request);
         }
@@ -514,7 +514,7 @@ impl WithTraffic {
             Message::SetSpeed(speed) => self.player.set_speed(speed),
             Message::NewSeed => self.player.new_seed(),
             Message::CutBetween(sides) => {
-                self.begin(FaultSpec::Partition { groups: sides.into() }, None);
+                self.begin(props, FaultSpec::Partition { groups: sides.into() }, None);
             }
             _ => {}
         }
@@ -559,25 +559,27 @@ impl WithTraffic {
             draft.target = format!("node:{}", node.name);
         }
         match draft.fault(&run.layout) {
-            Ok(fault) => self.begin(fault, draft.for_ms),
+            Ok(fault) => self.begin(props, fault, draft.for_ms),
             Err(missing) => self.problem = Some(missing.to_string()),
         }
     }
 
     /// Lifts the active fault with the same label as `fault`, or injects `fault` if there is none.
-    fn begin_or_lift(&mut self, fault: FaultSpec, for_ms: Option<f64>) {
+    fn begin_or_lift(&mut self, props: &Props, fault: FaultSpec, for_ms: Option<f64>) {
         let Some(run) = &self.player.run else { return };
         let words = run.label_of(&fault);
         match run.faults.iter().find(|other| other.active && other.label == words) {
             Some(acting) => self.player.send_to_worker(ToWorker::Act(Command::Lift { fault: acting.number })),
-            None => self.begin(fault, for_ms),
+            None => self.begin(props, fault, for_ms),
         }
     }
 
-    fn begin(&mut self, fault: FaultSpec, for_ms: Option<f64>) {
+    fn begin(&mut self, props: &Props, fault: FaultSpec, for_ms: Option<f64>) {
         self.player.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));
-        // A fault has no effect while the run is paused.
-        self.player.send_to_worker(ToWorker::Play);
+        // A fault has no effect while the run is paused. With a console, the reader needs time to type during it.
+        if !props.figure.show.contains(&Part::Rows) {
+            self.player.send_to_worker(ToWorker::Play);
+        }
     }
 }
 
