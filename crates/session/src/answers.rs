@@ -28,10 +28,21 @@ pub(super) fn last_second(run: &ClusterRun) -> (Counts, SimDuration) {
     (sum, SimDuration(span))
 }
 
+/// Returns the counts since the last complete bucket.
+pub(crate) fn since_last_bucket(run: &ClusterRun) -> Counts {
+    run.buckets().iter().fold(run.recorder().counts, |rest, bucket| rest.since(&bucket.counts))
+}
+
 /// Returns a cluster's availability and latency in the last second, and its lost writes and stale reads so
 /// far. The cost is left at zero.
 pub(super) fn lately(run: &ClusterRun) -> Answers {
-    let (counts, _) = last_second(run);
+    let (mut counts, _) = last_second(run);
+    // A console pauses the run within a bucket, right after its own failure.
+    if !run.console().is_empty() && !run.buckets().is_empty() {
+        let Counts { ok, failed, unknown, rejected, .. } = since_last_bucket(run);
+        (counts.ok, counts.failed) = (counts.ok + ok, counts.failed + failed);
+        (counts.unknown, counts.rejected) = (counts.unknown + unknown, counts.rejected + rejected);
+    }
     let [_, read_ms, _, write_ms] = run.recorder().recent_quantiles_ms(run.world().now());
     let views = run.audited_views(run.world().now()).map(|views| views.lost);
     // Hanging requests have not failed yet, but they are not answered either.
@@ -132,6 +143,9 @@ pub fn correctness(figures: &Figures) -> Correctness {
             let is_of_transactions = figures.transactions.is_some_and(|of| of.wrong().is_some());
             let note = if is_of_transactions { text!("question.in-transactions") } else { none_lost };
             (words, note.to_string(), Tone::Bad)
+        }
+        (0, None) if figures.rules == Some(Rules::CopiesMayDiffer) => {
+            (text!("question.copies-may-differ").to_string(), none_lost.to_string(), Tone::Watch)
         }
         (0, None) if figures.rules == Some(Rules::Pending) => (
             text!("question.nothing-lost").to_string(),

@@ -14,6 +14,8 @@ pub enum Rules {
     /// The run is not over.
     Pending,
     Undecided,
+    /// A request has failed before it had written its copies. Comparing all copies takes too long for each frame.
+    CopiesMayDiffer,
     /// With the number of index entries and copies that differ from their source.
     CopiesDiffer(u64),
     /// With the number of rows that the rule finds.
@@ -21,7 +23,7 @@ pub enum Rules {
 }
 
 impl Rules {
-    /// Returns `None` if the scenario has no rule about a design's tables.
+    /// Returns `None` if the scenario has no rule about a design's tables, and no request has left copies behind.
     pub(crate) fn of(scenario: &Scenario, run: &ClusterRun, is_over: bool) -> Option<Rules> {
         run.database()?;
         let state = |promise| match promise {
@@ -38,7 +40,11 @@ impl Rules {
                 .map(Rules::CopiesDiffer),
             _ => None,
         };
-        scenario.checks.promised().filter_map(state).max()
+        let copies = run.has_failed_upkeep().then(|| match is_over.then(|| run.wrong_copies()).flatten() {
+            None => Some(Rules::CopiesMayDiffer),
+            Some(count) => (count > 0).then_some(Rules::CopiesDiffer(count)),
+        });
+        scenario.checks.promised().filter_map(state).chain(copies.flatten()).max()
     }
 
     /// Returns a headline, a sentence and a remedy, if a rule is broken.

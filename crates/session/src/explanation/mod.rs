@@ -229,6 +229,8 @@ fn describe_no_harm(session: &Session, run: &ClusterRun, figures: &Figures, caus
     let is_over = session.is_over();
     let sentence = if causes.iter().any(|cause| cause.fault.is_none()) {
         text!("explanation.no-more-harm", is_over)
+    } else if !is_over && crate::answers::since_last_bucket(run).failures() > 0 {
+        return text!("explanation.pending").to_string();
     } else if figures.checked == Checked::All
         && run.injected_faults().iter().all(|fault| fault.p99_before_ms == 0.0)
     {
