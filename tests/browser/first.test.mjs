@@ -44,7 +44,7 @@ for (const [name, screen, colorScheme] of [["laptop", LAPTOP, "light"], ["phone"
     }
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await page.keyboard.press("Enter");
-    await page.getByRole("log", { name: "Answers for Ada" }).getByText("This write was lost later.").waitFor();
+    await page.getByRole("log", { name: "Answers for Ada" }).getByText("This write is lost.").waitFor();
     await opened.takeScreenshot(`first-${name}-playground`);
     opened.assertNoProblems();
     await opened.close();

@@ -57,9 +57,9 @@ test("a typed row is lost with its primary, its history says why, and a link kee
   await page.getByRole("combobox", { name: "Design" }).selectOption("Synchronous replication");
   await answer(page, "Keyboard nap");
   await page.getByRole("combobox", { name: "Design" }).selectOption("Quorum ring");
-  await page.getByRole("group", { name: "Videos, node 3" }).waitFor();
+  await page.getByRole("group", { name: "Node 3" }).waitFor();
   await opened.takeScreenshot("rows-ring");
-  await answer(page, /coordinated by Videos, node|timed out/);
+  await answer(page, /coordinated by Node|timed out/);
   // Each design has a worker of its own, and the figures of all are still there.
   await page.getByText("1 lost").first().waitFor();
 
@@ -163,7 +163,7 @@ test("a lesson's task is solved by typing SQL", long, async () => {
   await answer(page, "all 4 shards");
   await finish();
   await task.locator("li.missing", { hasText: "It asks fewer than 4 shards" }).waitFor();
-  await page.getByRole("button", { name: /^Go back to/ }).click();
+  await page.getByRole("slider").first().press("Home");
   await send(page, "SELECT * FROM orders WHERE customer_id IN (3, 4, 5) ORDER BY id");
   await answer(page, /7 rows.*shards \d/s);
   await finish();

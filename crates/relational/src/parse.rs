@@ -62,6 +62,12 @@ pub fn parse_tokens(mut tokens: Vec<TokenWithSpan>, dialect: Dialect) -> Result<
     tokens.retain(|token| !matches!(token.token, Token::Whitespace(_)));
     check_depth(&tokens)?;
     refuse_programs(&tokens)?;
+    if placement_change(&Vec::from_iter(tokens.iter().take(8))).is_some() {
+        fail!(
+            UNSUPPORTED,
+            "a running database cannot change how a table is sharded; write this statement after the CREATE TABLE in a design's tables"
+        )
+    }
     let extensions = take_extensions(&mut tokens)?;
     let mut parser =
         Parser::new(dialect.grammar()).with_recursion_limit(NESTING_MAX).with_tokens_with_locations(tokens);
@@ -75,6 +81,18 @@ pub fn parse_tokens(mut tokens: Vec<TokenWithSpan>, dialect: Dialect) -> Result<
             fail!(SYNTAX, "syntax error: {message}")
         }
     }
+}
+
+/// If a statement is `ALTER TABLE t SHARD KEY …` or `ALTER TABLE t SET REFERENCE`, returns the place of the token after the
+/// table's name, and whether it is the latter. The tokens have no white space.
+pub fn placement_change(tokens: &[&TokenWithSpan]) -> Option<(usize, bool)> {
+    let has = |place: usize, words: [&str; 2]| {
+        tokens.get(place..place + 2).is_some_and(|own| is_word(own[0], words[0]) && is_word(own[1], words[1]))
+    };
+    let end = if tokens.get(3).is_some_and(|own| own.token == Token::Period) { 5 } else { 3 };
+    let is_reference = has(end, ["SET", "REFERENCE"]) && tokens.len() == end + 2;
+    (has(0, ["ALTER", "TABLE"]) && (is_reference || has(end, ["SHARD", "KEY"])))
+        .then_some((end, is_reference))
 }
 
 fn check_depth(tokens: &[TokenWithSpan]) -> Result<()> {

@@ -15,6 +15,10 @@ pub enum Choice<'c> {
     On(Option<&'c [u8]>),
 }
 
+pub fn attribute_of(id: &[u8]) -> String {
+    id.iter().map(|byte| format!("{byte}.")).collect()
+}
+
 pub fn id_of(attribute: &str) -> Option<Vec<u8>> {
     attribute.split_terminator('.').map(|byte| byte.parse().ok()).collect()
 }
@@ -104,9 +108,7 @@ fn row(row: &ShownRow, choice: Choice) -> Element {
         );
     match choice {
         Choice::Off => shown,
-        Choice::On(_) => {
-            shown.attribute(ROW_ID, String::from_iter(row.id.iter().map(|byte| format!("{byte}."))))
-        }
+        Choice::On(_) => shown.attribute(ROW_ID, attribute_of(&row.id)),
     }
 }
 

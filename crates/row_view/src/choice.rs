@@ -37,6 +37,17 @@ pub fn last_used_table(run: &ClusterRun) -> Option<usize> {
     latest_first(run).into_iter().filter(is_answered).find_map(|own| own.table)
 }
 
+/// Returns how many statements on a table have come after the last one that names a column.
+pub fn statements_since_named(table: &Table, column: usize) -> Option<usize> {
+    let name = &table.outline.columns[column].name;
+    let statements = latest_first(table.run).into_iter().filter(|own| own.table == Some(table.place));
+    statements.take(ROWS_MAX).position(|own| {
+        own.text
+            .split(|sign: char| !sign.is_alphanumeric() && sign != '_')
+            .any(|word| word.eq_ignore_ascii_case(name))
+    })
+}
+
 fn touched(table: &Table) -> Vec<(Key, Option<Row>)> {
     let (run, mut marks) = (table.run, Vec::new());
     for transaction in run.console().iter().filter_map(|client| client.transaction()) {

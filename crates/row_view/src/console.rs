@@ -6,10 +6,12 @@ use faultline_cluster::console::{ConsoleClient, Exchange};
 use faultline_cluster::run::ClusterRun;
 use faultline_measure::written::whole;
 use faultline_quantity::Unit;
-use faultline_rows::answer::{Origin, Output, SqlError, Work};
+use faultline_rows::answer::{Origin, Output, RowRead, SqlError, Work};
+use faultline_tables::outline::{Operand, Outline, Verb};
 use faultline_tables::schema::Store;
 use faultline_texts::{separator, text};
 use faultline_workload::operation::OperationId;
+use std::rc::Rc;
 
 /// The number of a client's latest statements that are shown, and of the rows of each result.
 const STATEMENTS_MAX: usize = 30;
@@ -72,7 +74,11 @@ fn statement(run: &ClusterRun, client: &ConsoleClient, number: usize, exchange: 
         },
         (Some((ended, result)), Some(began)) => {
             match result {
-                Ok(output) => add_output(&mut shown, run, exchange, output),
+                Ok(output) => {
+                    add_output(&mut shown, run, exchange, output);
+                    let overwrites = overwrites_unseen_write(&client.exchanges[..number], exchange);
+                    shown.summary.extend(overwrites.then(|| format!(" {}", text!("console.lost-update"))));
+                }
                 Err(error) => {
                     (shown.state, shown.error_at) = (StatementState::Failed, place_of(error, &exchange.text));
                     shown.summary = error.message.clone();
@@ -106,7 +112,7 @@ fn add_output(shown: &mut ShownStatement, run: &ClusterRun, exchange: &Exchange,
         (None, Some(count)) if !is_on_ring(run, exchange) => text!("console.written", count = whole(count)),
         (None, _) => text!("console.ok").to_string(),
     };
-    let is_lost = run.has_lost_write_of(exchange);
+    let is_lost = !run.lost_writes_of(exchange).is_empty();
     shown.state = if is_lost || exchange.is_stale { StatementState::Wrong } else { StatementState::Done };
     for (holds, sentence) in [(is_lost, text!("console.lost")), (exchange.is_stale, text!("console.stale"))] {
         shown.summary.extend(holds.then(|| format!(" {sentence}")));
@@ -116,12 +122,39 @@ fn add_output(shown: &mut ShownStatement, run: &ClusterRun, exchange: &Exchange,
     // Without this, the insert of one row would ask two shards for no visible reason.
     let has_asked_sequence = output.generated_id.is_some() && exchange.work.shards.count_ones() > 1;
     shown.details.extend(has_asked_sequence.then(|| text!("console.sequence").to_string()));
-    shown
-        .details
-        .extend((rows_examined > 1).then(|| text!("console.examined", count = whole(rows_examined))));
+    let is_scaled = exchange
+        .table
+        .zip(run.database())
+        .is_some_and(|(table, own)| own.scale() > 1 && !own.schema().tables[table].has_given_rows);
+    let examined = || text!("console.examined", count = whole(rows_examined), is_scaled);
+    shown.details.extend((rows_examined > 1).then(examined));
     shown
         .details
         .extend((exchange.copies > 0).then(|| text!("console.copies", count = whole(exchange.copies))));
+}
+
+fn rows_read(exchange: &Exchange) -> impl Iterator<Item = &RowRead> {
+    let outputs = exchange.result.iter().flat_map(|(_, result)| result);
+    outputs.flat_map(|output| &output.reads).flat_map(|reads| &reads.rows)
+}
+
+/// Returns whether an update stores a constant in a row that has changed since its client last saw it. `earlier` has
+/// that client's earlier statements.
+fn overwrites_unseen_write(earlier: &[Rc<Exchange>], update: &Exchange) -> bool {
+    let Outline { verb, written, .. } = &update.outline;
+    let has_changed = |now: &RowRead| {
+        let mut seen = earlier
+            .iter()
+            .rev()
+            .filter_map(|own| Some((own, rows_read(own).find(|own| own.key == now.key)?)));
+        seen.next()
+            .is_some_and(|(own, then)| own.outline.verb == Verb::Select && then.mark.write != now.mark.write)
+    };
+    let has_written = matches!(&update.result, Some((_, Ok(output))) if output.affected == Some(1));
+    *verb == Verb::Update
+        && has_written
+        && written.iter().any(|(_, operand)| matches!(operand, Operand::Constant(_)))
+        && rows_read(update).any(has_changed)
 }
 
 fn is_on_ring(run: &ClusterRun, exchange: &Exchange) -> bool {

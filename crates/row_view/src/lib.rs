@@ -83,6 +83,7 @@ pub fn view(session: &Session, cluster: u8, question: &Question) -> Option<RowsV
         is_ring,
         columns,
         groups,
+        focus: candidates.touched.first().map(|(key, _)| key.bytes().to_vec()),
         note: scale.into_iter().chain(unique).reduce(|all, next| all + " " + &next),
         loss: history::latest_typed_loss(&table, &shown),
         history,
@@ -98,8 +99,8 @@ pub fn answer(session: &Session, cluster: u8, question: &[u8]) -> Vec<u8> {
     postcard::to_vec(&view).expect("every view can be encoded")
 }
 
-/// Removes the cells of all but a few columns, and returns the names of those. The key comes first, and then the columns
-/// in which copies differ.
+/// Removes the cells of all but a few columns, and returns the names of those. The key comes first, then the columns
+/// in which copies differ, and then those that the console's statements name.
 fn keep_columns(table: &Table, groups: &mut [Group]) -> Vec<String> {
     let rows = || groups.iter().flat_map(|group| &group.nodes).flat_map(|node| &node.rows);
     let differs = |column: usize| {
@@ -110,7 +111,8 @@ fn keep_columns(table: &Table, groups: &mut [Group]) -> Vec<String> {
     };
     let mut kept = Vec::from_iter(0..table.outline.columns.len());
     if kept.len() > COLUMNS_MAX {
-        kept.sort_by_cached_key(|column| (!table.outline.primary_key.contains(column), !differs(*column)));
+        let age = |column: usize| choice::statements_since_named(table, column).unwrap_or(usize::MAX);
+        kept.sort_by_cached_key(|own| (!table.outline.primary_key.contains(own), !differs(*own), age(*own)));
         kept.truncate(COLUMNS_MAX);
         kept.sort_unstable();
     }

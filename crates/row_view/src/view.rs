@@ -24,7 +24,9 @@ pub struct RowsView {
     /// The names of the columns that the cards show.
     pub columns: Vec<String>,
     pub groups: Vec<Group>,
-    /// Says that the run has fewer rows than the table declares.
+    /// The id of the row that the console has touched last, which should be in sight.
+    pub focus: Option<Vec<u8>>,
+    /// Says that the run has fewer rows than the table declares, and which keys the shards cannot enforce.
     pub note: Option<String>,
     /// Why the latest typed write to this table that is lost was lost.
     pub loss: Option<String>,

@@ -63,7 +63,7 @@ async function firstMinute(visit, site) {
   await visit.press("button", "Try again, waiting for the replica");
   await visit.press("button", "Try the same on a ring");
   await visit.press("button", "Type your own SQL in the playground");
-  await visit.waitFor("[role=log] p", /This write was lost later/);
+  await visit.waitFor("[role=log] p", /This write is lost/);
 }
 
 async function lesson(visit, site, folder) {

@@ -19,7 +19,7 @@ impl Rows {
             Some(Act::ChooseRow(id.filter(|id| chosen.as_ref() != Some(id))))
         });
         html! {
-            <div class="rows-cards" role="group" tabindex="0" aria-label={text!("rows.cards", table = view.tables[view.table].name)}
+            <div class="rows-cards" ref={self.room.clone()} role="group" tabindex="0" aria-label={text!("rows.cards", table = view.tables[view.table].name)}
                 onclick={move |event| { choose.emit(event); }}>
                 if let Some(history) = &view.history { { self.history(history) } }
                 else if let Some(loss) = &view.loss {
@@ -28,6 +28,22 @@ impl Rows {
                 { markup::render(cards::draw(view, Choice::On(self.row.as_deref()))) }
             </div>
         }
+    }
+
+    /// Brings the first card with a newly touched row into sight. Only the cards scroll, so the editor stays where it is.
+    pub(super) fn scroll_to_focus(&mut self) -> Option<()> {
+        let focus =
+            self.view.as_ref()?.focus.as_ref().filter(|own| self.scrolled_to.as_ref() != Some(own))?;
+        let room = self.room.cast::<Element>()?;
+        let row = room.query_selector(&format!("[{ROW_ID}='{}']", cards::attribute_of(focus))).ok()??;
+        self.scrolled_to = Some(focus.clone());
+        let [own, card, visible] =
+            [&row, &row.closest(".rows-node").ok()??, &room].map(Element::get_bounding_client_rect);
+        if own.top() < visible.top() || own.bottom() > visible.bottom() {
+            let distance = (card.top() - visible.top()).max(own.bottom() - visible.bottom());
+            room.scroll_by_with_x_and_y(0.0, distance);
+        }
+        Some(())
     }
 
     fn history(&self, history: &History) -> Html {

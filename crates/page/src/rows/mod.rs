@@ -124,6 +124,9 @@ struct Rows {
     /// The examples, with the design and the table that they are for.
     examples: Option<((u8, String), Vec<String>)>,
     editors: [Editor; 2],
+    /// The room of the cards, and the row to which it was last scrolled.
+    room: NodeRef,
+    scrolled_to: Option<Vec<u8>>,
     has_second_client: bool,
     /// The question that the worker has yet to answer, and whether the run has changed since it was asked.
     asked: Option<Question>,
@@ -163,6 +166,8 @@ impl Component for Rows {
             examples: None,
             has_second_client: !editors[1].text.is_empty()
                 || matches!(props.used_by, Use::Figure { has_two_clients: true, .. }),
+            room: NodeRef::default(),
+            scrolled_to: None,
             editors,
             asked: None,
             is_outdated: false,
@@ -223,6 +228,7 @@ impl Component for Rows {
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
+        self.scroll_to_focus();
         for (client, editor) in self.editors.iter_mut().enumerate() {
             let last = self.view.as_ref().and_then(|view| view.clients.get(client)?.statements.last());
             let shown = last.map(|own| (own.number, own.state));

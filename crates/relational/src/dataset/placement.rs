@@ -5,7 +5,7 @@
 
 use super::script::Script;
 use crate::error::{Result, fail};
-use crate::parse::{is_word, parse};
+use crate::parse::{parse, placement_change};
 use crate::schema::{Index, Placement, Schema, Table};
 use faultline_rows::key::Key;
 use faultline_rows::store::{Change, Content};
@@ -25,16 +25,7 @@ impl Script {
     /// Runs a statement if it changes a table's placement. Returns whether it is such a statement.
     pub(super) fn alter_placement(&mut self, tokens: &[TokenWithSpan]) -> Result<bool> {
         let tokens = Vec::from_iter(tokens.iter().filter(|own| !matches!(own.token, Token::Whitespace(_))));
-        let has = |place: usize, words: [&str; 2]| {
-            tokens
-                .get(place..place + 2)
-                .is_some_and(|own| is_word(own[0], words[0]) && is_word(own[1], words[1]))
-        };
-        let end = if tokens.get(3).is_some_and(|own| own.token == Token::Period) { 5 } else { 3 };
-        let is_reference = has(end, ["SET", "REFERENCE"]) && tokens.len() == end + 2;
-        if !has(0, ["ALTER", "TABLE"]) || !is_reference && !has(end, ["SHARD", "KEY"]) {
-            return Ok(false);
-        }
+        let Some((end, is_reference)) = placement_change(&tokens) else { return Ok(false) };
         let table = self.schema().table(&self.dialect.table_name(&identifiers(&tokens[2..end]).into()))?;
         let list = &tokens[end + 2..];
         let names = identifiers(list);

@@ -117,13 +117,27 @@ impl TypedConnection {
             ast::Statement::Drop { object_type: ast::ObjectType::Index, names, .. } => {
                 !names.iter().any(is_global) && self.store().ring.is_none()
             }
+            ast::Statement::AlterTable(own) => {
+                let adds_index = |own: &ast::AlterTableOperation| {
+                    matches!(
+                        own,
+                        ast::AlterTableOperation::AddConstraint {
+                            constraint: ast::TableConstraint::Index(_),
+                            ..
+                        }
+                    )
+                };
+                own.operations.iter().all(adds_index)
+                    && !parsed.extensions.is_global
+                    && self.store().ring.is_none()
+            }
             other => !ddl::is_schema_change(other),
         };
         if is_allowed {
             return Ok(());
         }
         Err(unsupported(
-            "during a run, only the local indexes of a SQL database can be created and dropped; make this change in the design's tables",
+            "during a run, tables can change only by CREATE INDEX and DROP INDEX, for a local index of a SQL database; make this change in the design's tables",
         ))
     }
 
@@ -138,10 +152,23 @@ impl TypedConnection {
     }
 
     fn start_cql(&mut self, now_us: i64, seed: u64) -> Result<Next, SqlError> {
-        if let faultline_cql::Prepared::Done(result) = self.cql.prepare(&self.text, now_us, seed) {
-            return result.map(|output| Next::Done(Ok(output)));
-        }
-        let statement = self.template()?;
+        use ast::Statement::{Commit, Rollback, StartTransaction};
+        let statement = match self.cql.prepare(&self.text, now_us, seed) {
+            faultline_cql::Prepared::Done(Ok(output)) => return Ok(Next::Done(Ok(output))),
+            faultline_cql::Prepared::Done(Err(error)) => {
+                match parse(&self.text, self.store().dialect).map(|own| own.statement) {
+                    Ok(StartTransaction { .. } | Commit { .. } | Rollback { .. }) => {
+                        return Err(unsupported(
+                            "a ring has no transactions: each statement takes effect at once",
+                        ));
+                    }
+                    // The designs of a run get the same statements, so a ring takes what it takes from requests.
+                    Ok(ast::Statement::Insert(_)) => self.template().map_err(|_| error)?,
+                    _ => return Err(error),
+                }
+            }
+            _ => self.template()?,
+        };
         let (tables, template) = (&self.shared.tables, Template::of(&statement));
         let (Body::Cql(cql), Some(ring)) = (&template.body, &self.store().ring) else {
             unreachable!("a ring gets CQL")

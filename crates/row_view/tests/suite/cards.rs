@@ -142,3 +142,19 @@ fn a_typed_write_to_a_generated_row_on_a_ring_has_a_history() {
         assert_eq!(headline, if is_checked { "Nothing lost" } else { "Partly checked" });
     }
 }
+
+#[test]
+fn the_cards_of_a_wide_table_show_the_column_that_was_written() {
+    let tables = "CREATE TABLE videos (id INT PRIMARY KEY, title TEXT, a INT, b INT, c INT, d INT, views INT); -- 100 rows";
+    let mut run = Run::of_store("database", json!({ "tables": tables, "replicas": 0 }));
+    run.send(0, "UPDATE videos SET views = 7 WHERE id = 50");
+    let view = run.view();
+    assert_eq!(view.columns, ["id", "title", "a", "b", "views"]);
+    let focused = view.groups[0].nodes[0].rows.iter().find(|row| Some(&row.id) == view.focus.as_ref());
+    assert_eq!(focused.unwrap().cells[0].text.as_deref(), Some("50"));
+    assert!(
+        run.send(0, "ALTER TABLE videos SHARD KEY (a)")
+            .summary
+            .contains("cannot change how a table is sharded")
+    );
+}

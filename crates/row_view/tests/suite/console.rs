@@ -176,3 +176,58 @@ fn shards_say_what_they_cannot_do_alone() {
     let plan = run.send(0, "EXPLAIN SELECT title FROM videos WHERE views = 3").rows;
     assert!(plan[0][0].starts_with("Read the global index by_views"), "{plan:?}");
 }
+
+#[test]
+fn an_update_says_when_it_overwrites_a_change_that_its_client_has_not_seen() {
+    for (lock, value, is_lost_update) in
+        [("", "15", true), ("", "views + 5", false), ("FOR UPDATE", "25", false)]
+    {
+        let (mut run, read) = (
+            Run::of_store("database", json!({})),
+            format!("BEGIN; SELECT views FROM videos WHERE id = 1 {lock}"),
+        );
+        run.send(0, &read);
+        run.send(1, &read);
+        assert_eq!(run.send(0, "UPDATE videos SET views = 20 WHERE id = 1").summary, "OK, 1 row.");
+        run.send(0, "COMMIT");
+        let answer = run.send(1, &format!("UPDATE videos SET views = {value} WHERE id = 1"));
+        assert_eq!(
+            (answer.state, answer.summary.contains("a lost update")),
+            (Done, is_lost_update),
+            "{answer:?}"
+        );
+    }
+}
+
+#[test]
+fn a_ring_takes_the_insert_that_a_database_takes_and_says_that_it_has_no_transactions() {
+    let mut run = Run::of_store("ring", json!({}));
+    assert!(run.send(0, "BEGIN").summary.starts_with("a ring has no transactions"));
+    assert_eq!(run.send(0, "INSERT INTO videos VALUES (3, 'Fish', 0)").state, Done);
+    run.wait(100);
+    assert_eq!(run.send(0, "SELECT title, views FROM videos WHERE id = 3").rows, [["Fish", "0"]]);
+    assert_eq!(run.send(0, "INSERT INTO videos (title) VALUES ('No key')").state, Failed);
+}
+
+#[test]
+fn an_index_can_be_added_by_alter_table_but_a_column_cannot() {
+    let mut run = Run::of_store("database", json!({}));
+    assert_eq!(run.send(0, "ALTER TABLE videos ADD INDEX by_views (views)").state, Done);
+    assert!(
+        run.send(0, "EXPLAIN SELECT id FROM videos WHERE views = 3")
+            .rows
+            .concat()
+            .concat()
+            .contains("by_views")
+    );
+    assert_eq!(run.send(0, "ALTER TABLE videos ADD INDEX again (views), ADD COLUMN likes INT").state, Failed);
+}
+
+#[test]
+fn the_headline_counts_a_failure_as_soon_as_the_console_shows_it() {
+    let mut run = Run::of_store("database", json!({}));
+    run.begin(json!({ "kill": { "nodes": { "parts": ["db"] } } }));
+    assert_eq!(run.send(0, "SELECT title FROM videos WHERE id = 1").state, Failed);
+    let answered = faultline_session::frames::figures(&run.0, &run.0.clusters()[0]).answers.answered;
+    assert!(answered < Some(1.0), "{answered:?}");
+}
