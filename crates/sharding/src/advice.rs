@@ -165,8 +165,25 @@ pub struct RingQuery {
     pub statements: Vec<String>,
     /// The further writes that keep the copies up to date.
     pub upkeep: Vec<String>,
+    /// All that the application sends, in order: the statements, the reads of old values, and the upkeep.
+    pub steps: Vec<Step>,
     /// What the application has to do that a SQL database would do for it.
     pub notes: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Step {
+    pub kind: StepKind,
+    pub text: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum StepKind {
+    /// A read of the values that the next write removes, and that its upkeep needs.
+    OldValues,
+    Statement,
+    Upkeep,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -18,6 +18,7 @@ mod columns;
 mod cost;
 pub mod declarations;
 pub mod diagram;
+mod foreign_keys;
 mod log;
 pub mod markup;
 mod mentions;

@@ -1,7 +1,7 @@
 //! The advice in words: a table that compares the designs, and sections about each. The terminal, the page and the
 //! report all show these.
 
-use crate::advice::{Advice, Candidate, Change, ChangeKind, Choice, Run, Unused, excerpt};
+use crate::advice::{Advice, Candidate, Change, ChangeKind, Choice, Run, Step, StepKind, Unused, excerpt};
 use faultline_quantity::Unit;
 use faultline_texts::{separator, text};
 
@@ -240,14 +240,18 @@ impl Advice {
             .map(|own| text!("shard.ring.refused", name = own.name, line = own.line, reason = own.reason));
         let queries = self.ring.queries.iter().map(|query| {
             let comments = [&query.name].into_iter().chain(&query.notes).map(|own| format!("-- {own}\n"));
-            let upkeep = (!query.upkeep.is_empty()).then(|| format!("-- {}\n", text!("shard.ring.upkeep")));
-            let ended = |own: &String| format!("{own};\n");
-            String::from_iter(
-                comments
-                    .chain(query.statements.iter().map(ended))
-                    .chain(upkeep)
-                    .chain(query.upkeep.iter().map(ended)),
-            )
+            let (mut code, mut before) = (String::from_iter(comments), StepKind::Statement);
+            for Step { kind, text } in &query.steps {
+                let heading = match kind {
+                    StepKind::OldValues => text!("shard.ring.before"),
+                    StepKind::Statement => text!("shard.ring.statements"),
+                    StepKind::Upkeep => text!("shard.ring.upkeep"),
+                };
+                code.extend((*kind != before).then(|| format!("-- {heading}\n")));
+                code.extend([text, ";\n"]);
+                before = *kind;
+            }
+            code
         });
         vec![
             Section::of_lines(text!("shard.section.unanswerable"), shortened(refused.collect())),

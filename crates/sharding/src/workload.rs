@@ -2,6 +2,7 @@
 
 use crate::advice::{Format, Reference, Unused};
 use crate::columns::Columns;
+use crate::foreign_keys::{self, ForeignKey};
 use crate::log::{self, Entry};
 use crate::mentions::Mentions;
 use crate::preparation::Preparation;
@@ -50,6 +51,7 @@ pub struct Workload {
     pub syntax: Syntax,
     pub format: Format,
     pub columns: Columns,
+    pub foreign_keys: Vec<ForeignKey>,
     pub references: Vec<Reference>,
     pub preparation: Preparation,
     /// The most frequent first.
@@ -289,7 +291,18 @@ impl Workload {
             return Err(Error::NoQueries(unused));
         }
         let skipped = database.skipped().iter().map(faultline_query::explanation::skipped_sentence).collect();
-        Ok(Workload { syntax, format, columns, references, preparation, queries, unused, skipped })
+        let foreign_keys = foreign_keys::of(&*database);
+        Ok(Workload {
+            syntax,
+            format,
+            columns,
+            foreign_keys,
+            references,
+            preparation,
+            queries,
+            unused,
+            skipped,
+        })
     }
 
     pub fn schema(&self) -> &Schema {

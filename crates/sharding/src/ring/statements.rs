@@ -1,10 +1,11 @@
 //! Rewrites SQL statements as statements that each name their partition.
 
-use super::tables::{Arrangement, Tables, Write, insert};
+use super::tables::{Arrangement, Tables, Values, assignments, insert};
+use super::upkeep::Write;
 use crate::mentions::Mentions;
 use faultline_query::explanation::amount;
 use faultline_tables::outline::{Item, Operator, Outline, Verb};
-use faultline_tables::schema::ColumnId;
+use faultline_tables::schema::{ColumnId, Table};
 use faultline_texts::text;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -23,6 +24,8 @@ pub struct Draft {
     pub writes: Vec<Write>,
     pub notes: Vec<String>,
     pub has_several_partitions: bool,
+    /// The number of conditions so far, which tells their parameters apart.
+    conditions: usize,
 }
 
 /// For each column whose values are known, what follows it in a `WHERE`, such as `= ?`.
@@ -134,12 +137,12 @@ impl Draft {
             Verb::Insert => {
                 let (table, own) = (outline.tables[0], &tables.schema.tables[outline.tables[0]]);
                 // A ring has no defaults, so the application supplies them.
-                let columns = Vec::from_iter(
-                    (0..own.columns.len()).filter(|column| own.columns[*column].copy.is_none()),
-                );
-                self.statements.push(insert(own, &columns));
+                let columns = (0..own.columns.len()).filter(|column| own.columns[*column].copy.is_none());
+                let (new, place) = (self.new_values(own, columns), self.statements.len());
+                self.statements.push(insert(own, &new));
                 self.note_if(!outline.is_complete, text!("shard.ring.note.insert").to_string());
-                self.writes.push(Write { verb: Verb::Insert, table, columns });
+                let (verb, condition) = (Verb::Insert, String::new());
+                self.writes.push(Write { verb, table, place, condition, known: new.clone(), new });
                 tables.use_table(table, &[]);
                 Ok(())
             }
@@ -147,7 +150,14 @@ impl Draft {
         }
     }
 
-    fn note_if(&mut self, applies: bool, note: String) {
+    /// Names the values that a write sets, so that its upkeep can use them too.
+    fn new_values(&self, table: &Table, columns: impl IntoIterator<Item = usize>) -> Values {
+        let ending =
+            if self.writes.is_empty() { String::new() } else { format!("_{}", self.writes.len() + 1) };
+        columns.into_iter().map(|own| (own, format!(":new_{}{ending}", table.columns[own].name))).collect()
+    }
+
+    pub fn note_if(&mut self, applies: bool, note: String) {
         self.notes.extend((applies && !self.notes.contains(&note)).then_some(note));
     }
 
@@ -156,15 +166,18 @@ impl Draft {
         for condition in outline.conditions.iter().filter(|own| own.operator == Operator::Equal) {
             // A value that several statements use needs a name.
             let is_shared = outline.is_write() || joined(outline).any(|(own, _)| own == condition.column);
-            let name = format!(
-                "{}_{}",
-                tables.schema.column(condition.column).name,
-                self.statements.len() + known.len() + 1
-            );
+            self.conditions += 1;
+            let name = format!("{}_{}", tables.schema.column(condition.column).name, self.conditions);
             self.has_several_partitions |= condition.operands.len() > 1;
             let values = match condition.operands.len() {
                 1 if is_shared => format!("= :{name}"),
                 1 => "= ?".to_string(),
+                count if outline.is_write() => {
+                    format!(
+                        "IN ({})",
+                        Vec::from_iter((1..=count).map(|own| format!(":{name}_{own}"))).join(", ")
+                    )
+                }
                 count => format!("IN ({})", vec!["?"; count].join(", ")),
             };
             known.insert(condition.column, values);
@@ -237,7 +250,7 @@ impl Draft {
                     && (is_one || has_few && copying.is_none() && is_to_one(outline, known, pair, tables))
                 {
                     read.passed.insert(own.column);
-                    known.insert(partner, format!("= :{}", alias(own, tables)));
+                    known.insert(partner, format!("= :{}", tables.alias(own)));
                     let name = &tables.schema.tables[partner.table].name;
                     self.note_if(!is_one, text!("shard.ring.note.each-partner", table = name));
                     read.is_filtered |=
@@ -335,7 +348,7 @@ impl Draft {
         let name = |column: usize| tables.schema.tables[table].columns[column].name.clone();
         let aliased = passed
             .into_iter()
-            .map(|column| format!("{} AS {}", name(column), alias(ColumnId { table, column }, tables)));
+            .map(|column| format!("{} AS {}", name(column), tables.alias(ColumnId { table, column })));
         let items = Vec::from_iter(needed.into_iter().map(name).chain(aliased)).join(", ");
         let mut text = format!("SELECT {items} FROM {holder} WHERE {}", tests.join(" AND "));
         text.extend(sorted.map(|(column, direction)| format!(" ORDER BY {} {direction}", name(column))));
@@ -370,8 +383,9 @@ impl Draft {
                 .filter(|column| !known.contains_key(&ColumnId { table, column: *column })),
         );
         let has_tests = outline.conditions.iter().any(|test| !own.primary_key.contains(&test.column.column));
+        let has_list = known.values().any(|own| own.starts_with("IN"));
         self.note_if(
-            unique_key(known, table, tables).is_none(),
+            unique_key(known, table, tables).is_none() || has_list && !missing.is_empty(),
             text!("shard.ring.note.each-row").to_string(),
         );
         self.note_if(
@@ -382,21 +396,22 @@ impl Draft {
             let read = Read { needed, passed: missing.clone(), is_filtered: !mentions.tested.is_empty() };
             self.add_read(outline, known, table, read, tables);
         }
+        let named = unique_key(known, table, tables).unwrap_or_else(|| known_columns(known, table));
         let found = missing.into_iter().map(|column| ColumnId { table, column });
-        known.extend(found.map(|id| (id, format!("= :{}", alias(id, tables)))));
+        known.extend(found.map(|id| (id, format!("= :{}", tables.alias(id)))));
         let key = conditions(known, table, &own.primary_key, tables).join(" AND ");
-        let set = Vec::from_iter(own.names(&columns).into_iter().map(|name| name + " = ?")).join(", ");
+        let (new, place) = (self.new_values(&own, columns), self.statements.len());
+        let set = assignments(&own, &new, ", ");
         self.statements.push(match outline.verb {
             Verb::Update => format!("UPDATE {} SET {set} WHERE {key}", own.name),
             _ => format!("DELETE FROM {} WHERE {key}", own.name),
         });
-        self.writes.push(Write { verb: outline.verb, table, columns });
+        let value = |column: &usize| {
+            Some((*column, known[&ColumnId { table, column: *column }].strip_prefix("= ")?.to_string()))
+        };
+        let known = named.iter().chain(&own.primary_key).filter_map(value).collect();
+        self.writes.push(Write { verb: outline.verb, table, place, condition: key, known, new });
         tables.use_table(table, &[]);
         Ok(())
     }
-}
-
-/// Returns the name under which a statement returns a column for a later one.
-fn alias(id: ColumnId, tables: &Tables) -> String {
-    format!("{}_{}", tables.schema.tables[id.table].name, tables.schema.column(id).name)
 }

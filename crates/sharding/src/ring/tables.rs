@@ -1,12 +1,12 @@
 //! The tables of a ring: one for each SQL table, and copies of those under the keys that queries need.
 
 use crate::columns::Columns;
+use crate::foreign_keys::{ForeignKey, OnDelete};
 use faultline_query::cures::free_name;
 use faultline_query::print;
 use faultline_rows::splitter::Syntax;
-use faultline_tables::outline::Verb;
 use faultline_tables::schema::{Column, ColumnId, CopiedColumn, Index, Schema, Store, Table};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The first column of a primary key is the partition key if it has at least this many values.
 const PARTITIONS_MIN: f64 = 1_000.0;
@@ -25,12 +25,8 @@ pub struct Arrangement {
     pub clustering: Vec<(usize, bool)>,
 }
 
-/// A write of a table, with the columns that it sets.
-pub struct Write {
-    pub verb: Verb,
-    pub table: usize,
-    pub columns: Vec<usize>,
-}
+/// Some columns of a table, each with a parameter or a literal.
+pub type Values = BTreeMap<usize, String>;
 
 #[derive(Clone)]
 pub struct Tables<'t> {
@@ -74,13 +70,21 @@ fn plain(name: String, type_name: &str) -> Column {
     Column { name, type_name: type_name.to_string(), ..Column::default() }
 }
 
-fn equalities(table: &Table, columns: impl IntoIterator<Item = usize>, separator: &str) -> String {
-    Vec::from_iter(columns.into_iter().map(|own| format!("{} = ?", table.columns[own].name))).join(separator)
+/// Writes `a = :a` for each of some values.
+pub fn assignments(table: &Table, values: &Values, separator: &str) -> String {
+    Vec::from_iter(values.iter().map(|(own, value)| format!("{} = {value}", table.columns[*own].name)))
+        .join(separator)
 }
 
-pub fn insert(table: &Table, columns: &[usize]) -> String {
-    let parameters = vec!["?"; columns.len()].join(", ");
-    format!("INSERT INTO {} ({}) VALUES ({parameters})", table.name, table.names(columns).join(", "))
+pub fn insert(table: &Table, values: &Values) -> String {
+    let (columns, values): (Vec<usize>, Vec<&str>) =
+        values.iter().map(|(own, value)| (*own, value.as_str())).unzip();
+    format!(
+        "INSERT INTO {} ({}) VALUES ({})",
+        table.name,
+        table.names(&columns).join(", "),
+        values.join(", ")
+    )
 }
 
 impl<'t> Tables<'t> {
@@ -195,12 +199,8 @@ impl<'t> Tables<'t> {
             (&self.schema.tables[original.table], Some(CopiedColumn { of: original, by: by.column }));
         let Column { name, type_name, .. } = &source.columns[original.column];
         let (name, type_name) = (format!("{}_{name}", source.name.trim_end_matches('s')), type_name.clone());
+        self.index(by);
         let holder = &mut self.schema.tables[by.table];
-        let columns = vec![by.column];
-        if holder.shard_key != columns && holder.indexes.iter().all(|own| own.columns != columns) {
-            let name = format!("{}_{}_idx", holder.name, holder.columns[by.column].name);
-            holder.indexes.push(Index { name, columns, is_unique: false, is_global: false });
-        }
         holder.columns.iter().position(|own| own.copy == copy).unwrap_or_else(|| {
             holder.columns.push(Column {
                 copy,
@@ -210,71 +210,48 @@ impl<'t> Tables<'t> {
         })
     }
 
-    /// Returns the copies of the columns that a write changes, each with its origin.
-    fn changed_copies(&self, write: &Write) -> Vec<(ColumnId, CopiedColumn)> {
+    /// Adds an index on a column, unless that is the partition key.
+    fn index(&mut self, id: ColumnId) {
+        let (holder, columns) = (&mut self.schema.tables[id.table], vec![id.column]);
+        if holder.shard_key != columns && holder.indexes.iter().all(|own| own.columns != columns) {
+            let name = format!("{}_{}_idx", holder.name, holder.columns[id.column].name);
+            holder.indexes.push(Index { name, columns, is_unique: false, is_global: false });
+        }
+    }
+
+    /// Returns the name of a table that finds whole rows of `table` by some columns. Adds an index or a copy if need be.
+    pub fn finder(&mut self, table: usize, columns: &[usize]) -> String {
+        if let [column] = *columns {
+            self.use_table(table, &[]);
+            self.index(ColumnId { table, column });
+            return self.schema.tables[table].name.clone();
+        }
+        let all = Vec::from_iter(0..self.schema.tables[table].columns.len());
+        self.arranged(table, &Arrangement { partition: columns.to_vec(), clustering: Vec::new() }, &all)
+    }
+
+    /// Returns the references by which columns are copied.
+    pub fn copying_keys(&self) -> Vec<ForeignKey> {
         let all = self.schema.tables.iter().enumerate().flat_map(|(table, own)| {
-            own.columns
-                .iter()
-                .enumerate()
-                .filter_map(move |(column, own)| Some((ColumnId { table, column }, own.copy?)))
+            own.columns.iter().filter_map(move |own| own.copy.map(|copy| (table, copy.by, copy.of.table)))
         });
-        let is_changed = |of: ColumnId| {
-            write.verb == Verb::Update && of.table == write.table && write.columns.contains(&of.column)
+        let key = |(table, by, parent): (usize, usize, usize)| ForeignKey {
+            table,
+            columns: vec![by],
+            parent,
+            parent_columns: self.schema.tables[parent].primary_key.clone(),
+            on_delete: OnDelete::Other,
         };
-        all.filter(|(_, copy)| is_changed(copy.of)).collect()
+        BTreeSet::from_iter(all).into_iter().map(key).collect()
     }
 
-    /// Returns the statements that keep the copies up to date after a write.
-    pub fn upkeep(&self, write: &Write) -> Vec<String> {
-        let (source, mut all) = (&self.schema.tables[write.table], Vec::new());
-        let filled = source.columns.iter().enumerate().filter_map(|(column, own)| Some((column, own.copy?)));
-        let filled = Vec::from_iter(filled.filter(|(_, copy)| write.columns.contains(&copy.by)));
-        for (column, CopiedColumn { of, .. }) in &filled {
-            let origin = &self.schema.tables[of.table];
-            let key = equalities(origin, origin.primary_key.clone(), " AND ");
-            all.push(format!("SELECT {} FROM {} WHERE {key}", origin.columns[of.column].name, origin.name));
-            all.push(update(source, &[*column]));
-        }
-        let changed =
-            Vec::from_iter(write.columns.iter().copied().chain(filled.iter().map(|(column, _)| *column)));
-        all.extend(self.upkeep_of_tables(&Write { columns: changed, ..*write }));
-        for (id, copy) in self.changed_copies(write) {
-            let holder = &self.schema.tables[id.table];
-            let key = holder.names(&holder.primary_key).join(", ");
-            all.push(format!(
-                "SELECT {key} FROM {} WHERE {}",
-                holder.name,
-                equalities(holder, [copy.by], "")
-            ));
-            all.push(update(holder, &[id.column]));
-            all.extend(self.upkeep_of_tables(&Write {
-                verb: Verb::Update,
-                table: id.table,
-                columns: vec![id.column],
-            }));
-        }
-        all
+    pub fn is_used(&self, table: usize) -> bool {
+        self.used.contains(&table)
     }
 
-    fn upkeep_of_tables(&self, write: &Write) -> Vec<String> {
-        let (source, mut all) = (&self.schema.tables[write.table], Vec::new());
-        for copy in self.schema.tables.iter().filter(|own| own.copy_of == Some(write.table)) {
-            let changed =
-                Vec::from_iter(source.names(&write.columns).iter().filter_map(|name| copy.find(name)));
-            let delete = format!(
-                "DELETE FROM {} WHERE {}",
-                copy.name,
-                equalities(copy, copy.primary_key.clone(), " AND ")
-            );
-            let insert = insert(copy, &Vec::from_iter(0..copy.columns.len()));
-            match write.verb {
-                Verb::Insert => all.push(insert),
-                Verb::Delete => all.push(delete),
-                _ if changed.iter().any(|own| copy.primary_key.contains(own)) => all.extend([delete, insert]),
-                _ => all.extend((!changed.is_empty()).then(|| update(copy, &changed))),
-            }
-        }
-        all
+    /// Returns the name under which a statement returns a column for a later one.
+    pub fn alias(&self, id: ColumnId) -> String {
+        format!("{}_{}", self.schema.tables[id.table].name, self.schema.column(id).name)
     }
 
     /// Returns the text of the tables that are used, each followed by its copies, and their number.
@@ -286,10 +263,4 @@ impl<'t> Tables<'t> {
         let texts = used.iter().map(|(_, place)| print::table(&self.schema, &self.schema.tables[*place]));
         (Vec::from_iter(texts).join("\n"), used.len())
     }
-}
-
-fn update(table: &Table, columns: &[usize]) -> String {
-    let (set, key) =
-        (equalities(table, columns.to_vec(), ", "), equalities(table, table.primary_key.clone(), " AND "));
-    format!("UPDATE {} SET {set} WHERE {key}", table.name)
 }

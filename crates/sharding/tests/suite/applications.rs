@@ -16,6 +16,17 @@ macro_rules! application {
 pub const TPCC: (&str, &str) = application!("tpcc", "sql");
 pub const COMMERCE: (&str, &str) = application!("commerce", "csv");
 const NOTES: (&str, &str) = application!("notes", "sql");
+/// A webmail application, which has cascades and no published keys.
+pub const MAIL: (&str, &str) = application!("mail", "sql");
+pub const ALL: [(&str, &str); 7] = [
+    TPCC,
+    COMMERCE,
+    NOTES,
+    MAIL,
+    application!("ads", "csv"),
+    application!("dashboards", "sql"),
+    application!("events", "sql"),
+];
 
 /// Checks the best keys, and that the executor asks the shards that the plans of all candidates promise.
 fn check((tables, queries): (&str, &str), expected: &str) -> Advice {

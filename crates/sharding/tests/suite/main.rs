@@ -4,6 +4,7 @@ mod logs;
 mod ranking;
 mod ring;
 mod runs;
+mod upkeep;
 
 use faultline_query::open;
 use faultline_rows::splitter::Syntax;

@@ -71,7 +71,10 @@ fn a_copy_has_every_column_that_a_query_uses_in_any_way() {
         assert!(!read.contains("LIMIT"), "{query}: {read}");
     }
     let ring = advice(tables, "UPDATE notes SET seen = NOW() WHERE owner = ? AND seen IS NULL").ring;
-    assert_eq!(ring.queries[0].upkeep, ["UPDATE notes_by_owner SET seen = ? WHERE owner = ? AND id = ?"]);
+    assert_eq!(
+        ring.queries[0].upkeep,
+        ["UPDATE notes_by_owner SET seen = :new_seen WHERE owner = :owner_1 AND id = :notes_id"]
+    );
 }
 
 #[test]
