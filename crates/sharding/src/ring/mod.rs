@@ -97,13 +97,14 @@ pub fn draft(workload: &Workload) -> Ring {
     let all_calls: f64 = workload.queries.iter().map(|own| own.calls).sum();
     for (query, mut draft) in drafts {
         let steps = steps(&mut draft, &tables, &dependents);
-        let Draft { statements, writes, mut notes, has_several_partitions, .. } = draft;
+        let has_one_partition = draft.has_one_partition();
+        let Draft { statements, writes, mut notes, writes_several, .. } = draft;
         let upkeep = steps.iter().filter(|own| own.kind == StepKind::Upkeep);
         let upkeep = Vec::from_iter(upkeep.map(|own| own.text.clone()));
         notes.extend(query.is_transaction().then(|| text!("shard.ring.note.transaction").to_string()));
-        if statements.len() + upkeep.len() == 1 && !has_several_partitions {
+        if has_one_partition && upkeep.is_empty() {
             ring.single_partition_share += query.calls / all_calls;
-        } else if writes.len() + upkeep.len() > 1 {
+        } else if writes_several || writes.len() + upkeep.len() > 1 {
             ring.cross_partition_write_share += query.calls / all_calls;
         }
         ring.queries.push(RingQuery { name: query.name.clone(), statements, upkeep, steps, notes });

@@ -23,7 +23,11 @@ pub struct Draft {
     pub statements: Vec<String>,
     pub writes: Vec<Write>,
     pub notes: Vec<String>,
-    pub has_several_partitions: bool,
+    /// The partitions that it names, each as its table and the values of its key.
+    partitions: BTreeSet<(String, Vec<String>)>,
+    /// Whether one statement reads, or writes, several partitions.
+    reads_several: bool,
+    pub writes_several: bool,
     /// The number of conditions so far, which tells their parameters apart.
     conditions: usize,
 }
@@ -139,6 +143,7 @@ impl Draft {
                 // A ring has no defaults, so the application supplies them.
                 let columns = (0..own.columns.len()).filter(|column| own.columns[*column].copy.is_none());
                 let (new, place) = (self.new_values(own, columns), self.statements.len());
+                self.partitions.insert((own.name.clone(), new.values().cloned().collect()));
                 self.statements.push(insert(own, &new));
                 self.note_if(!outline.is_complete, text!("shard.ring.note.insert").to_string());
                 let (verb, condition) = (Verb::Insert, String::new());
@@ -148,6 +153,23 @@ impl Draft {
             }
             Verb::Update | Verb::Delete => self.add_change(outline, mentions, &mut known, tables),
         }
+    }
+
+    pub fn has_one_partition(&self) -> bool {
+        self.partitions.len() == 1 && !self.reads_several && !self.writes_several
+    }
+
+    /// Notes the partition of `holder` that the next statement names. Returns whether it names a list of them.
+    fn name_partition(&mut self, holder: &str, table: usize, known: &Known, tables: &Tables) -> bool {
+        let (own, source) =
+            (tables.schema.find(holder).map(|own| &tables.schema.tables[own]), &tables.schema.tables[table]);
+        let key = own.into_iter().flat_map(|own| own.names(&own.shard_key));
+        let values = key.filter_map(|name| known.get(&ColumnId { table, column: source.find(&name)? }));
+        // A `?` has another value in each statement.
+        let values = Vec::from_iter(values.map(|own| own.replace('?', &self.statements.len().to_string())));
+        let has_list = values.iter().any(|own| own.starts_with("IN"));
+        self.partitions.insert((holder.to_string(), values));
+        has_list
     }
 
     /// Names the values that a write sets, so that its upkeep can use them too.
@@ -168,7 +190,6 @@ impl Draft {
             let is_shared = outline.is_write() || joined(outline).any(|(own, _)| own == condition.column);
             self.conditions += 1;
             let name = format!("{}_{}", tables.schema.column(condition.column).name, self.conditions);
-            self.has_several_partitions |= condition.operands.len() > 1;
             let values = match condition.operands.len() {
                 1 if is_shared => format!("= :{name}"),
                 1 => "= ?".to_string(),
@@ -278,7 +299,7 @@ impl Draft {
             false => self.note_if(true, text!("shard.ring.note.scan", table = name)),
         }
         tables.use_table(table, &[]);
-        self.has_several_partitions = true;
+        self.reads_several = true;
         self.statements.push(format!("SELECT * FROM {}", tables.schema.tables[table].name));
         Ok(())
     }
@@ -341,6 +362,7 @@ impl Draft {
             &Arrangement { partition, clustering },
             &Vec::from_iter(&needed | &passed),
         );
+        self.reads_several |= self.name_partition(&holder, table, known, tables);
         self.note_if(
             rows > PARTITION_ROWS_MAX,
             text!("shard.ring.note.large", table = holder, rows = amount(rows)),
@@ -384,10 +406,9 @@ impl Draft {
         );
         let has_tests = outline.conditions.iter().any(|test| !own.primary_key.contains(&test.column.column));
         let has_list = known.values().any(|own| own.starts_with("IN"));
-        self.note_if(
-            unique_key(known, table, tables).is_none() || has_list && !missing.is_empty(),
-            text!("shard.ring.note.each-row").to_string(),
-        );
+        let is_repeated = unique_key(known, table, tables).is_none() || has_list && !missing.is_empty();
+        self.note_if(is_repeated, text!("shard.ring.note.each-row").to_string());
+        self.writes_several |= is_repeated && own.shard_key.iter().any(|column| missing.contains(column));
         self.note_if(
             !needed.is_empty() || has_tests && missing.is_empty(),
             text!("shard.ring.note.read-first").to_string(),
@@ -399,6 +420,7 @@ impl Draft {
         let named = unique_key(known, table, tables).unwrap_or_else(|| known_columns(known, table));
         let found = missing.into_iter().map(|column| ColumnId { table, column });
         known.extend(found.map(|id| (id, format!("= :{}", tables.alias(id)))));
+        self.writes_several |= self.name_partition(&own.name, table, known, tables);
         let key = conditions(known, table, &own.primary_key, tables).join(" AND ");
         let (new, place) = (self.new_values(&own, columns), self.statements.len());
         let set = assignments(&own, &new, ", ");

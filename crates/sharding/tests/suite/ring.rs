@@ -1,6 +1,7 @@
 //! The query-first tables for a ring.
 
 use crate::advice;
+use crate::applications::MAIL;
 use faultline_query::open;
 use faultline_sharding::advice::RingQuery;
 use faultline_tables::database::{Detail, Source, StoreSource};
@@ -120,4 +121,25 @@ fn a_copied_column_can_be_kept_up_to_date_although_the_log_never_writes_it() {
         tables.contains("copy of channels.name") && tables.contains("ON videos (channel_id);"),
         "{tables}"
     );
+}
+
+#[test]
+fn the_shares_count_the_partitions_of_the_drafted_table() {
+    for (query, shares) in [
+        (
+            "SELECT flags FROM cache_messages WHERE user_id = ? AND mailbox = ? AND uid IN (?, ?, ?)",
+            (1.0, 0.0),
+        ),
+        ("SELECT flags FROM cache_messages WHERE user_id IN (?, ?) AND mailbox = ? AND uid = ?", (0.0, 0.0)),
+        ("SELECT name FROM contacts WHERE contact_id = ? AND del IN (0, 1)", (1.0, 0.0)),
+        (
+            "UPDATE cache_messages SET flags = flags + 1 WHERE user_id = ? AND mailbox = ? AND uid = ?",
+            (1.0, 0.0),
+        ),
+        ("DELETE FROM cache_messages WHERE user_id = ? AND mailbox = ? AND uid IN (?, ?)", (1.0, 0.0)),
+        ("DELETE FROM session WHERE sess_id IN (?, ?)", (0.0, 1.0)),
+    ] {
+        let ring = advice(MAIL.0, query).ring;
+        assert_eq!((ring.single_partition_share, ring.cross_partition_write_share), shares, "{query}");
+    }
 }
