@@ -5,6 +5,7 @@ use crate::changes::changes;
 use crate::columns::Class;
 use crate::cost::Cost;
 use crate::declarations;
+use crate::foreign_keys::ForeignKey;
 use crate::search::{Model, Search};
 use faultline_quantity::Unit;
 use faultline_query::explanation::amount;
@@ -126,7 +127,28 @@ fn warnings(search: &Search, model: &Model, groups: &[Tables]) -> Vec<String> {
     all.extend(
         (!unchecked.is_empty()).then(|| text!("shard.warning.unique", keys = unchecked.join(separator()))),
     );
+    let keys = unchecked_foreign_keys(search, model).join(separator());
+    all.extend((!keys.is_empty()).then(|| text!("shard.warning.foreign", keys)));
     all
+}
+
+/// Returns the foreign keys whose two rows can be on different shards.
+fn unchecked_foreign_keys(search: &Search, model: &Model) -> Vec<String> {
+    let is_unchecked = |key: &&ForeignKey| {
+        let (own, theirs) = (&model[key.table].shard_key, &model[key.parent].shard_key);
+        let referring = |column: &usize| {
+            key.parent_columns.iter().position(|own| own == column).map(|place| key.columns[place])
+        };
+        !own.is_empty()
+            && !theirs.is_empty()
+            && !theirs.iter().map(referring).eq(own.iter().copied().map(Some))
+    };
+    let tables = &search.workload.schema().tables;
+    let written = |key: &ForeignKey| {
+        let table = &tables[key.table];
+        format!("{} ({}) → {}", table.name, table.names(&key.columns).join(", "), tables[key.parent].name)
+    };
+    search.workload.foreign_keys.iter().filter(is_unchecked).map(written).collect()
 }
 
 fn statements(search: &Search, model: &Model) -> Vec<String> {

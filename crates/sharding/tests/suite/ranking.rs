@@ -1,6 +1,8 @@
 //! What decides between models. Each test changes one fact, and the advice has to change with it.
 
-use crate::{advice, keys};
+use crate::applications::MAIL;
+use crate::{advice, keys, sharded};
+use faultline_rows::splitter::Syntax;
 use faultline_sharding::Choice;
 use faultline_sharding::advice::ChangeKind;
 
@@ -168,4 +170,20 @@ fn a_title_counts_all_keys_that_it_does_not_name() {
         queries += &format!("-- {calls} calls\nSELECT id FROM t_{name} WHERE {name} = ?;\n");
     }
     assert_eq!(advice(&tables, &queries).candidates[0].title, "a + b + 3 more keys");
+}
+
+#[test]
+fn the_warnings_name_the_foreign_keys_that_the_database_cannot_check() {
+    let advice = advice(MAIL.0, MAIL.1);
+    for (place, candidate) in advice.candidates.iter().enumerate() {
+        let database = sharded(&advice.tables(MAIL.0, Choice::Candidate(place)), Syntax::MySql, "SELECT 1");
+        let keys = database.unchecked_keys().into_iter();
+        let keys =
+            Vec::from_iter(keys.filter_map(|own| {
+                Some(format!("{} ({}) → {}", own.table, own.columns.join(", "), own.parent?))
+            }));
+        let warnings = candidate.warnings.concat();
+        assert!(!keys.is_empty() && keys.iter().all(|key| warnings.contains(key)), "{keys:?} in {warnings}");
+        assert_eq!(warnings.matches('→').count(), keys.len());
+    }
 }
