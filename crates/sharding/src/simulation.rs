@@ -13,7 +13,7 @@ use faultline_query::cures::followed_by;
 use faultline_rows::splitter::Syntax;
 use faultline_scenario::limits::NAME_CHARS_MAX;
 use faultline_session::Session;
-use faultline_texts::text;
+use faultline_texts::{separator, text};
 use serde_json::{Map, Value, json};
 
 /// A run has about this many statements, and unless a rate is given, at most this many a second.
@@ -32,6 +32,8 @@ const REQUESTS_PER_PROXY: f64 = 4_000.0;
 const SAVED_MS: f64 = 20_000.0;
 /// Most designs in one scenario.
 const DESIGNS_MAX: usize = 4;
+/// Most queries that a sentence names.
+const NAMED_MAX: usize = 5;
 
 /// Returns the rate of the runs in requests per second, and their length in ms.
 pub(crate) fn pace(workload: &Workload, shards: u32, rate_per_s: Option<f64>) -> (f64, f64) {
@@ -132,6 +134,18 @@ impl Advice {
         let candidates =
             (0..self.candidates.len()).map(Choice::Candidate).take(DESIGNS_MAX - usize::from(has_ring));
         candidates.chain(has_ring.then_some(Choice::Ring)).collect()
+    }
+
+    /// Says why the ring is not among the [comparable](Advice::comparable) designs, if it is not.
+    pub fn why_no_ring(&self) -> Option<String> {
+        let lacking =
+            self.queries.iter().filter(|own| self.is_sent(own, &[]) && !self.is_sent(own, &[Choice::Ring]));
+        let mut names =
+            Vec::from_iter(lacking.map(|own| text!("shard.query-at", name = own.name, line = own.line)));
+        let count = names.len();
+        names.truncate(NAMED_MAX);
+        names.extend((count > NAMED_MAX).then(|| text!("shard.and-more", count = count - NAMED_MAX)));
+        (count > 0).then(|| text!("shard.ring.left-out", count, names = names.join(separator())))
     }
 
     /// Runs one design. `schema` is the text that the advice is for.

@@ -85,6 +85,9 @@ pub fn shard(options: &ShardOptions) -> Result<ExitCode, CommandError> {
             return Err(output::refused(file, problem));
         }
         output::write(file, output::json_text(&advice.scenario(&problem.tables, &advice.comparable())))?;
+        if let Some(why) = advice.why_no_ring() {
+            eprintln!("{}: {why}", file.display());
+        }
     }
     Ok(ExitCode::SUCCESS)
 }

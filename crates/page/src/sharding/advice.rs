@@ -65,6 +65,7 @@ impl Sharding {
                     <button disabled={is_outdated} onclick={self.act.reform(|_| Act::Compare)}>{ text!("shard.page.compare") }</button>
                     <button disabled={is_running} onclick={self.act.reform(|_| Act::SaveReport)}>{ text!("shard.page.report") }</button>
                     if opens_scenario { <p class="hint">{ text!("shard.page.leaves") }</p> }
+                    if let Some(why) = advice.why_no_ring() { <p class="hint">{ why }</p> }
                 </div>
                 <div class="sharding-sections">{ for sections.map(|own| render(section(own))) }</div>
                 <p class="hint">{ advice.legend() }</p>

@@ -193,12 +193,12 @@ impl ShardingPanel {
     }
 
     /// Leaves the dialog for a scenario of its own.
-    fn open(&self, scenario: &Value) -> Result<(), String> {
+    fn open(&self, scenario: &Value, arrival_notice: String) -> Result<(), String> {
         let hash = faultline_scenario::parse(&scenario.to_string())
             .map_err(|error| error.to_string())
             .and_then(|own| crate::opening::address_of(own).map_err(|error| error.to_string()))?;
         self.close.emit(());
-        self.send.emit(Message::GoTo { hash, arrival_notice: String::new() });
+        self.send.emit(Message::GoTo { hash, arrival_notice });
         Ok(())
     }
 }
@@ -257,13 +257,14 @@ impl Sharding {
             (Act::Choose(choice), _) => self.choice = choice,
             (Act::Use, Some((posed, advice))) => {
                 if self.opens_scenario(props) {
-                    return props.open(&advice.scenario(&posed.tables, &[self.choice]));
+                    return props.open(&advice.scenario(&posed.tables, &[self.choice]), String::new());
                 }
                 props.change.emit(self.with_model(props, posed, advice)?);
                 (self.tab, self.notice) = (Tab::Diagram, Some((text!("shard.page.used").to_string(), false)));
             }
             (Act::Compare, Some((posed, advice))) => {
-                props.open(&advice.scenario(&posed.tables, &advice.comparable()))?
+                let scenario = advice.scenario(&posed.tables, &advice.comparable());
+                props.open(&scenario, advice.why_no_ring().unwrap_or_default())?
             }
             (Act::SaveReport, Some((_, advice))) => {
                 _ = crate::download::download("shard-keys.html", &markup::report(advice))

@@ -151,3 +151,14 @@ fn a_design_has_its_rank_in_its_name_only_beside_others() {
         ["customer_id", "1. customer_id"]
     );
 }
+
+#[test]
+fn a_comparison_without_the_ring_says_which_queries_it_cannot_answer() {
+    let tables = "CREATE TABLE visits (id INT PRIMARY KEY, at INT, KEY (at)); -- 5k rows";
+    let read = "SELECT * FROM visits WHERE id = ?;";
+    let [whole, partial] =
+        ["", "\nDELETE FROM visits WHERE at < ?;"].map(|own| advice(tables, &format!("{read}{own}")));
+    assert!(whole.comparable().contains(&Choice::Ring) && !partial.comparable().contains(&Choice::Ring));
+    assert_eq!(whole.why_no_ring(), None);
+    assert!(partial.why_no_ring().unwrap().ends_with("cannot answer this query: delete-visits (line 2)."));
+}
