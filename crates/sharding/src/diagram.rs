@@ -5,6 +5,7 @@
 //! and only the chosen table shows all of its columns and its lines. Lengths are in CSS pixels.
 
 use crate::columns::Columns;
+use crate::lanes::Lanes;
 use faultline_tables::schema::{ColumnId, Schema, Table};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,9 +15,10 @@ const PADDING: f32 = 6.0;
 const CARD_WIDTHS: (f32, f32) = (210.0, 320.0);
 /// The gaps between columns and between rows of cards. There is half a gap around the grid.
 const GAP: (f32, f32) = (36.0, 24.0);
-/// The number of parallel lanes for lines in a gap, and the distance between them.
-const LANES: usize = 3;
-const LANE_WIDTH: f32 = 5.0;
+/// How far a line can be from the middle of a row, or of a gap between rows of cards.
+const SHIFT_MAX: f32 = 9.0;
+/// The least distance of a line from the border of the grid.
+const MARGIN: f32 = 2.0;
 /// With more references, dashed lines would merge, so only the chosen table shows those that are not declared.
 const FEW_REFERENCES: usize = 10;
 /// Up to this many tables, all declared references are drawn, and a card has up to this many rows.
@@ -176,40 +178,46 @@ impl Diagram {
         let is_always_drawn =
             |from: ColumnId| has_few && (is_declared(from) || references.len() <= FEW_REFERENCES);
         let drawn = references.iter().filter(|own| is_always_drawn(own.0) || is_of_chosen(own));
-        diagram.lines = drawn.map(|(from, to)| diagram.line(*from, *to, is_declared(*from))).collect();
+        let mut lanes = Default::default();
+        diagram.lines =
+            drawn.map(|(from, to)| diagram.line(*from, *to, is_declared(*from), &mut lanes)).collect();
         diagram
     }
 
-    fn line(&self, from: ColumnId, to: ColumnId, is_declared: bool) -> Line {
+    fn line(
+        &self,
+        from: ColumnId,
+        to: ColumnId,
+        is_declared: bool,
+        [level, upright]: &mut [Lanes; 2],
+    ) -> Line {
         let place = |table: usize| {
             self.cards.iter().position(|own| own.table == table).expect("a drawn table has a card")
         };
         let (child, parent) = (&self.cards[place(from.table)], &self.cards[place(to.table)]);
-        // Lines to one table share a lane.
-        let lane = ((place(to.table) % LANES) as f32 - (LANES / 2) as f32) * LANE_WIDTH;
         let side = |card: &Card, is_right: bool| match is_right {
-            true => (card.x + self.card_width, card.x + self.card_width + GAP.0 / 2.0 + lane),
-            false => (card.x, card.x - GAP.0 / 2.0 + lane),
+            true => (card.x + self.card_width, card.x + self.card_width + GAP.0 / 2.0),
+            false => (card.x, card.x - GAP.0 / 2.0),
         };
         let ((start, first_gap), (end, last_gap)) =
             (side(child, child.x <= parent.x), side(parent, parent.x <= child.x));
-        // Keep lines at the border of the grid inside it.
-        let inside = |x: f32| {
-            x.clamp(
-                2.0,
-                self.cards.iter().map(|own| own.x).fold(0.0, f32::max) + self.card_width + GAP.0 / 2.0 - 2.0,
-            )
+        // A level segment takes its gaps in their whole width, so that none seems to continue another.
+        let mut level = |y: f32, one: f32, other: f32| {
+            let ends = (one.min(other) - GAP.0 / 2.0, one.max(other) + GAP.0 / 2.0);
+            level.take(y, (y - SHIFT_MAX).max(MARGIN)..=y + SHIFT_MAX, ends, to)
         };
-        let (first_gap, last_gap, from_y, to_y) =
-            (inside(first_gap), inside(last_gap), child.y_of(from.column), parent.y_of(to.column));
-        let mut points = vec![(start, from_y), (first_gap, from_y)];
+        let right = self.cards.iter().map(|own| own.x).fold(0.0, f32::max) + self.card_width + GAP.0 / 2.0;
+        let mut upright = |x: f32, ends: (f32, f32)| upright.take(x, MARGIN..=right - MARGIN, ends, to);
+        let mut y = level(child.y_of(from.column), first_gap, first_gap);
+        let (to_y, mut points) = (level(parent.y_of(to.column), last_gap, last_gap), vec![(start, y)]);
         if (first_gap - last_gap).abs() > GAP.0 {
-            let above = child.y.max(parent.y) - GAP.1 / 2.0
-                + lane.max(0.0)
-                + if child.y.max(parent.y) < GAP.1 { 2.0 } else { lane.min(0.0) };
-            points.extend([(first_gap, above), (last_gap, above)]);
+            let above = level(child.y.max(parent.y) - GAP.1 / 2.0, first_gap, last_gap);
+            let x = upright(first_gap, (y, above));
+            points.extend([(x, y), (x, above)]);
+            y = above;
         }
-        points.extend([(last_gap, to_y), (end, to_y)]);
+        let x = upright(last_gap, (y, to_y));
+        points.extend([(x, y), (x, to_y), (end, to_y)]);
         Line { from, to, points, is_declared }
     }
 }

@@ -19,6 +19,7 @@ mod cost;
 pub mod declarations;
 pub mod diagram;
 mod foreign_keys;
+mod lanes;
 mod log;
 pub mod markup;
 mod mentions;

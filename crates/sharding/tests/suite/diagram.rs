@@ -1,11 +1,11 @@
 //! The diagram of tables, and the edits that it offers.
 
-use crate::applications::TPCC;
+use crate::applications::{MAIL, TPCC};
 use crate::{hundred_tables, sharded};
 use faultline_query::open;
 use faultline_rows::splitter::Syntax;
 use faultline_sharding::declarations::{with_index, with_placement};
-use faultline_sharding::diagram::{Card, Diagram, Role};
+use faultline_sharding::diagram::{Card, Diagram, Line, Role};
 use faultline_tables::database::{Detail, Source};
 
 #[test]
@@ -106,5 +106,36 @@ fn given_rows_and_global_indexes_follow_a_new_shard_key() {
         assert_eq!(edit(&[], None), [(1.0, 4.0), (1.0, 1.0)]);
         assert_eq!(edit(&[0], None), [(8.0, 4.0), (1.0, 1.0)]);
         assert_eq!(text.matches("ALTER TABLE users S").count(), 1, "{text}");
+    }
+}
+
+#[test]
+fn lines_to_different_targets_share_no_segment() {
+    let segments = |line: &Line| {
+        let sorted = |[one, other]: &[(f32, f32); 2]| {
+            [(one.0.min(other.0), one.0.max(other.0)), (one.1.min(other.1), one.1.max(other.1))]
+        };
+        Vec::from_iter(line.points.array_windows().map(sorted))
+    };
+    let share = |one: [(f32, f32); 2], other: [(f32, f32); 2]| {
+        [(0, 1), (1, 0)].into_iter().any(|(across, along)| {
+            let is_in_line = one[across].0 == one[across].1 && one[across] == other[across];
+            is_in_line && one[along].0 <= other[along].1 && other[along].0 <= one[along].1
+        })
+    };
+    for tables in [MAIL.0, TPCC.0, &hundred_tables()] {
+        let database = sharded(tables, Syntax::MySql, "SELECT 1");
+        for width in [300.0, 700.0, 900.0, 1_230.0] {
+            for chosen in [None, Some(0), Some(2), Some(4)] {
+                let lines = Diagram::new(database.schema(), 0, width, chosen).lines;
+                for (one, other) in lines.iter().flat_map(|one| lines.iter().map(move |other| (one, other))) {
+                    let meets = |own| segments(other).into_iter().any(|theirs| share(own, theirs));
+                    assert!(
+                        one.to == other.to || !segments(one).into_iter().any(meets),
+                        "{one:?} and {other:?} at {width}"
+                    );
+                }
+            }
+        }
     }
 }
