@@ -11,7 +11,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The rows for each value of a column that is not unique, where no sizes say otherwise.
-const ROWS_PER_VALUE: f64 = 10.0;
+pub const ROWS_PER_VALUE: f64 = 10.0;
 /// The longest chain of references that is followed. Longer ones are cycles.
 const CHAIN_MAX: usize = 8;
 

@@ -1,6 +1,6 @@
 //! The tables of a ring: one for each SQL table, and copies of those under the keys that queries need.
 
-use crate::columns::Columns;
+use crate::columns::{Columns, ROWS_PER_VALUE};
 use crate::foreign_keys::{ForeignKey, OnDelete};
 use faultline_query::cures::free_name;
 use faultline_query::print;
@@ -47,8 +47,12 @@ fn cql_name(name: &str, is_taken: impl Fn(&str) -> bool) -> String {
     free_name(name, is_taken)
 }
 
-fn cql_type(sql: &str) -> &'static str {
+/// Returns the type for a column with some number of values. A ring takes a `tinyint` for a flag.
+fn cql_type(sql: &str, values: f64) -> &'static str {
     let sql = sql.to_lowercase();
+    if sql.starts_with("tinyint") && values <= 2.0 {
+        return "tinyint";
+    }
     let types: [(&[&str], &str); 9] = [
         (&["[", "enum", "interval", "point"], "text"),
         (&["bool"], "boolean"),
@@ -97,9 +101,10 @@ impl<'t> Tables<'t> {
                 Table { name, store, syntax, rows, is_reference: false, copy_of: None, ..sql.clone() };
             table.columns.clear();
             table.indexes.clear();
-            for column in &sql.columns {
+            for (number, column) in sql.columns.iter().enumerate() {
                 let name = cql_name(&column.name, |name| table.find(name).is_some());
-                table.columns.push(plain(name, cql_type(&column.type_name)));
+                let values = columns.values(ColumnId { table: place, column: number });
+                table.columns.push(plain(name, cql_type(&column.type_name, values)));
             }
             if table.primary_key.is_empty() {
                 table.primary_key.push(table.columns.len());
@@ -114,16 +119,19 @@ impl<'t> Tables<'t> {
         Tables { columns, schema, used: BTreeSet::new() }
     }
 
-    /// Marks a table as needed. Its references, its sized columns and some key columns get their number of values.
+    /// Marks a table as needed. Its references, its sized columns, those whose SQL type has few values, and some key
+    /// columns get their number of values.
     pub fn use_table(&mut self, table: usize, keys: &[usize]) {
         self.used.insert(table);
         let sql = &self.columns.schema.tables[table];
         for column in (0..sql.columns.len()).filter(|column| !sql.is_unique(*column)) {
             let id = ColumnId { table, column };
             let is_key = keys.contains(&column) || sql.primary_key.contains(&column);
+            let is_limited = self.columns.values(id) < (self.columns.rows(table) / ROWS_PER_VALUE).floor()
+                && !["boolean", "tinyint"].contains(&self.schema.column(id).type_name.as_str());
             if sql.columns[column].is_sized
                 || self.columns.parent(id).is_some()
-                || is_key && !self.columns.is_identifying(id)
+                || (is_key || is_limited) && !self.columns.is_identifying(id)
             {
                 let own = &mut self.schema.tables[table].columns[column];
                 (own.values, own.is_sized, own.is_skewed) =

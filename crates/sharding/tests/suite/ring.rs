@@ -1,8 +1,9 @@
 //! The query-first tables for a ring.
 
-use crate::advice;
 use crate::applications::MAIL;
-use faultline_query::open;
+use crate::{advice, sharded};
+use faultline_query::{open, read_tables};
+use faultline_rows::splitter::Syntax;
 use faultline_sharding::advice::RingQuery;
 use faultline_tables::database::{Detail, Source, StoreSource};
 use faultline_tables::trial::Reach;
@@ -142,4 +143,18 @@ fn the_shares_count_the_partitions_of_the_drafted_table() {
         let ring = advice(MAIL.0, query).ring;
         assert_eq!((ring.single_partition_share, ring.cross_partition_write_share), shares, "{query}");
     }
+}
+
+#[test]
+fn a_column_has_as_many_values_as_in_sql_and_a_flag_stays_a_flag() {
+    let text = advice(MAIL.0, "SELECT * FROM contactgroups WHERE contactgroup_id = ?").ring.tables;
+    let [sql, ring] =
+        [sharded(MAIL.0, Syntax::MySql, "SELECT 1"), read_tables(StoreSource::ring(&text)).unwrap()].map(
+            |own| {
+                let table = &own.schema().tables[own.schema().find("contactgroups").unwrap()];
+                Vec::from_iter(table.columns.iter().map(|own| (own.name.clone(), own.values)))
+            },
+        );
+    assert_eq!(sql, ring, "{text}");
+    assert!(text.contains("del tinyint,"), "{text}");
 }
