@@ -52,7 +52,8 @@ fn groups(search: &Search, model: &Model) -> Vec<Tables> {
     groups
 }
 
-fn title(search: &Search, model: &Model, groups: &[Tables]) -> String {
+/// Returns the keys that name a model, and the number of keys that this leaves out.
+fn main_keys(search: &Search, model: &Model, groups: &[Tables]) -> (String, usize) {
     let schema = search.workload.schema();
     let has_primary_key =
         |table: &usize| schema.tables[*table].primary_key.first() == model[*table].shard_key.first();
@@ -60,14 +61,41 @@ fn title(search: &Search, model: &Model, groups: &[Tables]) -> String {
     let is_default =
         groups.iter().flat_map(|own| &own.members).all(has_primary_key) && *model == search.declared();
     match groups {
-        [] => text!("shard.title.reference").to_string(),
-        [first, ..] if first.work >= TITLE_SHARE * all => first.key.clone(),
-        _ if is_default => text!("shard.title.primary-keys").to_string(),
-        all => {
-            let keys = Vec::from_iter(all.iter().take(2).map(|own| own.key.as_str())).join(" + ");
-            if all.len() > 2 { text!("shard.title.more", keys, count = all.len() - 2) } else { keys }
-        }
+        [] => (text!("shard.title.reference").to_string(), 0),
+        [first, ..] if first.work >= TITLE_SHARE * all => (first.key.clone(), 0),
+        _ if is_default => (text!("shard.title.primary-keys").to_string(), 0),
+        all => (
+            Vec::from_iter(all.iter().take(2).map(|own| own.key.as_str())).join(" + "),
+            all.len().saturating_sub(2),
+        ),
     }
+}
+
+/// Adds to a title the busiest table in which a model differs from another.
+fn with_difference(search: &Search, title: &str, model: &Model, other: &Model) -> String {
+    let tables = search.workload.schema().declared();
+    let differing = tables.filter(|(table, _)| model[*table].shard_key != other[*table].shard_key);
+    let busiest =
+        differing.max_by(|one, other| search.options[one.0].work.total_cmp(&search.options[other.0].work));
+    match busiest.map(|(place, table)| (&table.name, table.names(&model[place].shard_key).join(", "))) {
+        Some((table, key)) if key.is_empty() => text!("shard.title.but-reference", title, table),
+        Some((table, key)) => text!("shard.title.but", title, table, key),
+        None => text!("shard.title.as-declared", title),
+    }
+}
+
+/// Names the models by their main keys. Where those are an earlier model's, a title says what differs.
+fn titles(search: &Search, models: &[Model]) -> Vec<String> {
+    let (mut names, mut titles) = (Vec::new(), Vec::new());
+    for model in models {
+        let (mut keys, mut count) = main_keys(search, model, &groups(search, model));
+        while let Some(namesake) = names.iter().position(|own| *own == keys) {
+            (keys, count) = (with_difference(search, &keys, model, &models[namesake]), 0);
+        }
+        titles.push(if count > 0 { text!("shard.title.more", keys, count) } else { keys.clone() });
+        names.push(keys);
+    }
+    titles
 }
 
 /// Says what the query does that wastes most work on further shards.
@@ -166,7 +194,7 @@ fn statements(search: &Search, model: &Model) -> Vec<String> {
     all
 }
 
-fn candidate(search: &mut Search, model: &Model) -> Candidate {
+fn candidate(search: &mut Search, model: &Model, title: String) -> Candidate {
     let (queries, schema) = (&search.workload.queries, search.workload.schema());
     let costs = Vec::from_iter((0..queries.len()).map(|query| search.cost(query, model)));
     let share = |is_counted: fn(&Cost) -> bool| {
@@ -183,7 +211,7 @@ fn candidate(search: &mut Search, model: &Model) -> Candidate {
             .map(|column| GlobalIndex { table: table.name.clone(), column })
     });
     Candidate {
-        title: title(search, model, &groups),
+        title,
         keys: schema
             .declared()
             .map(|(place, table)| (table.name.clone(), table.names(&model[place].shard_key)))
@@ -216,28 +244,7 @@ pub fn tenant(search: &mut Search, model: &Model) -> Option<Tenant> {
     (!changes.is_empty()).then_some(Tenant { key, tables, changes })
 }
 
-/// Describes the best models. Where two would have the same title, the later one names a table in which it differs.
+/// Describes the best models.
 pub fn candidates(search: &mut Search, models: &[Model]) -> Vec<Candidate> {
-    let mut all = Vec::<Candidate>::new();
-    for model in models {
-        let mut own = candidate(search, model);
-        if let Some(namesake) = all.iter().position(|other| other.title == own.title) {
-            let differing = search
-                .workload
-                .schema()
-                .declared()
-                .filter(|(table, _)| model[*table].shard_key != models[namesake][*table].shard_key);
-            let busiest = differing
-                .max_by(|one, other| search.options[one.0].work.total_cmp(&search.options[other.0].work));
-            own.title = match busiest.map(|(_, table)| (&table.name, own.keys[&table.name].join(", "))) {
-                Some((table, key)) if key.is_empty() => {
-                    text!("shard.title.but-reference", title = own.title, table)
-                }
-                Some((table, key)) => text!("shard.title.but", title = own.title, table, key),
-                None => text!("shard.title.as-declared", title = own.title),
-            };
-        }
-        all.push(own);
-    }
-    all
+    models.iter().zip(titles(search, models)).map(|(model, title)| candidate(search, model, title)).collect()
 }

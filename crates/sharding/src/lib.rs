@@ -26,6 +26,7 @@ mod mentions;
 mod options;
 mod preparation;
 mod references;
+mod request_name;
 mod ring;
 mod search;
 mod simulation;

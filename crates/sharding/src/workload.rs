@@ -7,6 +7,7 @@ use crate::log::{self, Entry};
 use crate::mentions::Mentions;
 use crate::preparation::Preparation;
 use crate::references;
+use crate::request_name;
 use crate::statement::Statement;
 use crate::ties::{Accepted, probe, tied};
 use crate::{Error, Problem};
@@ -14,9 +15,9 @@ use faultline_query::explanation::amount;
 use faultline_query::what_if::WhatIf;
 use faultline_query::{QueryError, read_tables, with_request};
 use faultline_rows::splitter::Syntax;
-use faultline_scenario::limits::{PART_CHARS_MAX, REQUESTS_MAX};
+use faultline_scenario::limits::REQUESTS_MAX;
 use faultline_tables::database::{Database, Source, StoreSource, even_shards};
-use faultline_tables::outline::{Outline, Verb};
+use faultline_tables::outline::Outline;
 use faultline_tables::request::Step;
 use faultline_tables::schema::{Schema, Store};
 use faultline_tables::trial::Trial;
@@ -187,27 +188,6 @@ fn request_text(statements: Vec<String>) -> String {
     }
 }
 
-/// Returns a free name that a scenario allows for a request, such as `insert-orders`.
-fn request_name(
-    entry: &Entry,
-    outlines: &[Outline],
-    schema: &Schema,
-    taken: &mut BTreeSet<String>,
-) -> String {
-    let main = outlines.iter().min_by_key(|own| (own.verb != Verb::Insert, !own.is_write()));
-    let usual =
-        main.and_then(|own| Some(format!("{:?}-{}", own.verb, schema.tables[*own.tables.first()?].name)));
-    let given =
-        entry.name.clone().filter(|name| name.starts_with(|letter: char| letter.is_ascii_alphabetic()));
-    let name = given.or(usual).unwrap_or_default().to_ascii_lowercase();
-    let name = name.replace(|letter: char| !letter.is_ascii_alphanumeric(), "-");
-    let with_ending = |ending: String| {
-        name[..name.len().min(PART_CHARS_MAX - ending.len())].trim_end_matches('-').to_string() + &ending
-    };
-    let endings = [String::new()].into_iter().chain((2..).map(|number| format!("-{number}")));
-    endings.map(with_ending).find(|name| taken.insert(name.clone())).unwrap_or_default()
-}
-
 fn try_out(source: &Source, text: &str) -> Result<Trial, String> {
     let database = with_request(source, &[text.to_string()]).map_err(|error| error.message)?;
     let trial = database.trial(0).map_err(|error| error.message)?;
@@ -275,8 +255,10 @@ impl Workload {
         let (mut queries, mut names) = (Vec::new(), BTreeSet::new());
         for (entry, accepted) in &entries {
             match Query::new(prepared.source(), entry, accepted, &columns) {
-                Ok(query) => queries
-                    .push(Query { name: request_name(entry, &query.outlines, schema, &mut names), ..query }),
+                Ok(query) => queries.push(Query {
+                    name: request_name::free(entry.name.as_deref(), &query.outlines, schema, &mut names),
+                    ..query
+                }),
                 Err(reason) => {
                     let text = request_text(tied(accepted, &columns, false));
                     unused.push(Unused::new(entry.statements[0].0, &text, entry.calls, reason));

@@ -186,10 +186,10 @@ impl ShardingPanel {
     fn log(&self) -> String {
         let (model, requests) = (&self.model.0, &self.scenario["workload"]["requests"]);
         let entries = model.requests.iter().filter(|own| !own.texts.is_empty()).map(|own| {
-            let calls = requests[&own.name]["share"].as_f64().unwrap_or(1.0);
-            logged(&own.name, calls, &own.texts, model.stores[self.part].source.syntax)
+            let share = requests[&own.name]["share"].as_f64().unwrap_or(1.0);
+            (own.name.as_str(), share, &own.texts[..])
         });
-        Vec::from_iter(entries).join("\n")
+        logged(&Vec::from_iter(entries), model.stores[self.part].source.syntax)
     }
 
     /// Leaves the dialog for a scenario of its own.

@@ -69,11 +69,20 @@ pub fn read(text: &str, syntax: Syntax, schema: &Schema) -> Log {
     Log { format, entries, unused }
 }
 
-/// Writes a scenario's request as a part of a log. Its `REQUIRE` steps are no SQL, and are left out.
-pub fn logged(name: &str, calls: f64, texts: &[String], syntax: Syntax) -> String {
-    let all =
-        texts.iter().flat_map(|text| statements(text, syntax)).filter(|own| first_word(own) != "REQUIRE");
-    all.map(|own| format!("-- name: {name}\n-- {calls} calls\n{};\n", own.trim_end())).collect()
+/// Writes a scenario's requests as a log. Each has its name, its share and its texts. The shares are multiplied by ten
+/// until whole numbers of calls are within 0.5 % of them. `REQUIRE` steps are no SQL, and are left out.
+pub fn logged(requests: &[(&str, f64, &[String])], syntax: Syntax) -> String {
+    let is_whole = |calls: f64| (calls.round() - calls).abs() <= calls / 200.0;
+    let mut factors = (0..=12).map(|power| 10_u64.pow(power) as f64);
+    let factor =
+        factors.find(|factor| requests.iter().all(|(_, share, _)| is_whole(share * factor))).unwrap_or(1e12);
+    let entry = |(name, share, texts): &(&str, f64, &[String])| {
+        let all =
+            texts.iter().flat_map(|text| statements(text, syntax)).filter(|own| first_word(own) != "REQUIRE");
+        let calls = (share * factor).round();
+        String::from_iter(all.map(|own| format!("-- name: {name}\n-- {calls} calls\n{};\n", own.trim_end())))
+    };
+    Vec::from_iter(requests.iter().map(entry)).join("\n")
 }
 
 /// Splits the text of one log record into statements.

@@ -219,3 +219,35 @@ fn tables_that_fail_in_both_dialects_get_both_errors() {
         "{message}"
     );
 }
+
+#[test]
+fn a_long_name_is_not_cut_within_a_word() {
+    let tables = "CREATE TABLE contactgroupmembers (id INT PRIMARY KEY, a INT);
+                  CREATE TABLE order_line_item_discount_codes (id INT PRIMARY KEY);";
+    let queries = "INSERT INTO contactgroupmembers VALUES (?, ?);
+                   INSERT INTO contactgroupmembers (id) VALUES (?);
+                   SELECT * FROM order_line_item_discount_codes WHERE id = ?;
+                   -- name: list_the_members_of_contactgroups
+                   SELECT * FROM contactgroupmembers WHERE id = ?;";
+    assert_eq!(
+        Vec::from_iter(advice(tables, queries).queries.into_iter().map(|own| own.name)),
+        ["add-contactgroupmembers", "contactgroupmembers-2", "select-order-line-item", "list-the-members-of"]
+    );
+}
+
+#[test]
+fn the_shares_of_requests_become_whole_numbers_of_calls() {
+    let texts = ["SELECT 1".to_string()];
+    for (shares, calls) in
+        [([9.0, 1.0], ["9", "1"]), ([0.9, 0.1], ["9", "1"]), ([1000.0, 1.111111], ["100000", "111"])]
+    {
+        let log = faultline_sharding::logged(
+            &shares.map(|share| ("a", share, &texts[..])),
+            faultline_rows::splitter::Syntax::MySql,
+        );
+        assert_eq!(
+            Vec::from_iter(log.lines().filter_map(|own| own.strip_prefix("-- ")?.strip_suffix(" calls"))),
+            calls
+        );
+    }
+}

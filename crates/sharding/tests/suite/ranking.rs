@@ -5,6 +5,7 @@ use crate::{advice, keys, sharded};
 use faultline_rows::splitter::Syntax;
 use faultline_sharding::Choice;
 use faultline_sharding::advice::ChangeKind;
+use std::collections::BTreeSet;
 
 fn best(tables: &str, queries: &str) -> String {
     keys(&advice(tables, queries).candidates[0])
@@ -186,4 +187,14 @@ fn the_warnings_name_the_foreign_keys_that_the_database_cannot_check() {
         assert!(!keys.is_empty() && keys.iter().all(|key| warnings.contains(key)), "{keys:?} in {warnings}");
         assert_eq!(warnings.matches('→').count(), keys.len());
     }
+}
+
+#[test]
+fn titles_differ_in_more_than_their_number_of_further_keys() {
+    let titles = Vec::from_iter(advice(MAIL.0, MAIL.1).candidates.into_iter().map(|own| own.title));
+    let named = |title: &String| {
+        Vec::from_iter(title.split(" + ").filter(|own| !own.contains(" more key"))).join(" + ")
+    };
+    assert_eq!(BTreeSet::from_iter(titles.iter().map(named)).len(), titles.len(), "{titles:?}");
+    assert!(titles.iter().any(|own| own.contains(" by ")), "{titles:?}");
 }
