@@ -1,7 +1,9 @@
 //! The query-first tables for a ring.
 
-use crate::advice;
-use faultline_query::open;
+use crate::applications::MAIL;
+use crate::{advice, sharded};
+use faultline_query::{open, read_tables};
+use faultline_rows::splitter::Syntax;
 use faultline_sharding::advice::RingQuery;
 use faultline_tables::database::{Detail, Source, StoreSource};
 use faultline_tables::trial::Reach;
@@ -71,7 +73,10 @@ fn a_copy_has_every_column_that_a_query_uses_in_any_way() {
         assert!(!read.contains("LIMIT"), "{query}: {read}");
     }
     let ring = advice(tables, "UPDATE notes SET seen = NOW() WHERE owner = ? AND seen IS NULL").ring;
-    assert_eq!(ring.queries[0].upkeep, ["UPDATE notes_by_owner SET seen = ? WHERE owner = ? AND id = ?"]);
+    assert_eq!(
+        ring.queries[0].upkeep,
+        ["UPDATE notes_by_owner SET seen = :new_seen WHERE owner = :owner_1 AND id = :notes_id"]
+    );
 }
 
 #[test]
@@ -117,4 +122,39 @@ fn a_copied_column_can_be_kept_up_to_date_although_the_log_never_writes_it() {
         tables.contains("copy of channels.name") && tables.contains("ON videos (channel_id);"),
         "{tables}"
     );
+}
+
+#[test]
+fn the_shares_count_the_partitions_of_the_drafted_table() {
+    for (query, shares) in [
+        (
+            "SELECT flags FROM cache_messages WHERE user_id = ? AND mailbox = ? AND uid IN (?, ?, ?)",
+            (1.0, 0.0),
+        ),
+        ("SELECT flags FROM cache_messages WHERE user_id IN (?, ?) AND mailbox = ? AND uid = ?", (0.0, 0.0)),
+        ("SELECT name FROM contacts WHERE contact_id = ? AND del IN (0, 1)", (1.0, 0.0)),
+        (
+            "UPDATE cache_messages SET flags = flags + 1 WHERE user_id = ? AND mailbox = ? AND uid = ?",
+            (1.0, 0.0),
+        ),
+        ("DELETE FROM cache_messages WHERE user_id = ? AND mailbox = ? AND uid IN (?, ?)", (1.0, 0.0)),
+        ("DELETE FROM session WHERE sess_id IN (?, ?)", (0.0, 1.0)),
+    ] {
+        let ring = advice(MAIL.0, query).ring;
+        assert_eq!((ring.single_partition_share, ring.cross_partition_write_share), shares, "{query}");
+    }
+}
+
+#[test]
+fn a_column_has_as_many_values_as_in_sql_and_a_flag_stays_a_flag() {
+    let text = advice(MAIL.0, "SELECT * FROM contactgroups WHERE contactgroup_id = ?").ring.tables;
+    let [sql, ring] =
+        [sharded(MAIL.0, Syntax::MySql, "SELECT 1"), read_tables(StoreSource::ring(&text)).unwrap()].map(
+            |own| {
+                let table = &own.schema().tables[own.schema().find("contactgroups").unwrap()];
+                Vec::from_iter(table.columns.iter().map(|own| (own.name.clone(), own.values)))
+            },
+        );
+    assert_eq!(sql, ring, "{text}");
+    assert!(text.contains("del tinyint,"), "{text}");
 }
