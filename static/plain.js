@@ -18,6 +18,8 @@ const SIGNS_OF_READER = ["pointermove", "click", "keydown", "wheel", "scroll", "
 const root = document.documentElement;
 const plain = document.getElementById("plain");
 const app = document.getElementById("app");
+/** The step of the first minute that the plain front page shows. */
+let step = 0;
 
 if (plain && !app) {
   // The manual loads no program, which would set the theme.
@@ -28,10 +30,23 @@ if (plain && !app) {
     plain.remove();
   } else {
     root.dataset.plain = "";
+    plain.querySelector(".minute")?.addEventListener("click", showNextStep);
     const mayStart = plain.dataset.root === "./" ? Promise.resolve() : signOfReader();
     // boot.js waits for this just before it starts the program.
     Object.assign(globalThis, { faultline_starting: () => mayStart.then(() => handOver(plain, app)) });
   }
+}
+
+/**
+ * Lets a newcomer go through the first minute while the program is still on its way.
+ * @param {Event} event
+ */
+function showNextStep({ target, currentTarget: minute }) {
+  const next = document.querySelectorAll("template.minute-step")[step];
+  if (!(target instanceof HTMLButtonElement && minute instanceof HTMLElement && next instanceof HTMLTemplateElement)) return;
+  step += 1;
+  minute.replaceChildren(next.content);
+  minute.querySelector("button")?.focus();
 }
 
 /**
@@ -91,8 +106,11 @@ function handOver(plain, app) {
     if (!isReady && location.hash === hash) return;
     clearInterval(timer);
     const [y, textY] = [scrollY + offset, text?.scrollTop ?? 0];
+    const isInMinute = document.activeElement?.matches("#plain .minute button");
     plain.remove();
     delete root.dataset.plain;
+    if (step > 0) dispatchEvent(new CustomEvent("faultline-step", { detail: step }));
+    if (isInMinute) /** @type {HTMLElement | null} */ (app.querySelector(".minute .act button"))?.focus();
     app.style.top = "";
     scrollTo({ top: location.hash === hash ? y : 0, behavior: "instant" });
         app.querySelector(".walk-text")?.scrollTo(0, textY);
@@ -147,8 +165,8 @@ function liveAddress(plain) {
   const { root: folder = "./", route = "", language } = plain.dataset;
   if (folder === "./") return new URL(location.href);
   const address = new URL(folder + location.search, location.href);
-  const step = plain.querySelector(".walk:target")?.id;
-  address.hash = step ? `${route}/${step}` : route;
+  const section = plain.querySelector(".walk:target")?.id;
+  address.hash = section ? `${route}/${section}` : route;
   const usual = (stored("faultline-language") ?? navigator.language).split("-")[0];
   if (language && language !== usual) address.searchParams.set("lang", language);
   return address;

@@ -65,6 +65,17 @@ for (const [name, heading] of [["", "A video site keeps"], ["learn/quorums.html"
   });
 }
 
+test("on a slow connection a newcomer crashes the primary within 2 s", long, async (context) => {
+  const hasCrashed = async (page) => {
+    for (const name of ["Save a video", /^Crash/]) await page.getByRole("button", { name }).click();
+    await page.locator(".rows-node.hurt:visible").waitFor();
+  };
+  const { opened, ms } = await timed("", hasCrashed, { isNewcomer: true, keepsFiles: true });
+  context.diagnostic(`the first minute: after ${Math.round(ms)} ms`);
+  assert.ok(ms <= READABLE_MS_MAX, `${ms} ms`);
+  await opened.close();
+});
+
 /**
  * Runs in the page at every frame. Returns the ms since navigation once the design is drawn and the button would take a press.
  * Playwright's own waits look only every 500 ms by then, and add that to the page's time.
@@ -78,8 +89,6 @@ function timeWhenPressable(name) {
 }
 
 for (const [where, hash, isNewcomer, press] of [
-  ["the first minute", "", true, "Save a video"],
-  ["the playground", "#/s/videos", false, "Crash a node"],
   ["a scenario without tables", "#/s/video-views", false, "Crash a node"],
   ["a scenario's address", "#/s/with-a-cache", false, "Crash a node"],
 ]) {

@@ -173,6 +173,21 @@ test("a walkthrough goes on at the step that its reader has reached", async () =
   await opened.close();
 });
 
+test("a newcomer crashes the primary before the program has loaded, which then goes on from that step", async () => {
+  const { opened, page, load } = await openSlowly("", { isNewcomer: true });
+  await page.getByRole("button", { name: "Save a video" }).click();
+  await page.getByRole("button", { name: /^Crash/ }).press("Enter");
+  await page.locator("#plain .rows-node.hurt").waitFor();
+  const said = await page.getByRole("heading", { level: 1 }).innerText();
+  await opened.takeScreenshot("plain-first-minute");
+  await load();
+  await page.getByRole("heading", { level: 1, name: said }).waitFor();
+  await page.keyboard.press("Enter");
+  await page.getByText("No rows.").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});
+
 test("the front page shows the first minute before the program has loaded, and the menu leads to the manual", async () => {
   const { opened, page, load } = await openSlowly("", { isNewcomer: true });
   const heading = () => page.getByRole("heading", { name: "A video site keeps" }).boundingBox();

@@ -158,14 +158,15 @@ test("a lesson's task is solved by typing SQL", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/learn/choosing-a-shard-key`, screen: LAPTOP });
   const { page } = opened;
   const task = page.getByRole("region", { name: /^Select the orders of the customers 3 to 5/ });
-  const finish = () => page.getByRole("slider").first().press("End");
+  const finish = () => page.getByRole("button", { name: "Play", exact: true }).first().click();
   await send(page, "SELECT * FROM orders WHERE customer_id BETWEEN 3 AND 5 ORDER BY id");
   await answer(page, "all 4 shards");
   await finish();
   await task.locator("li.missing", { hasText: "It asks fewer than 4 shards" }).waitFor();
-  await page.getByRole("slider").first().press("Home");
+  await page.getByRole("button", { name: /^Go back to/ }).click();
   await send(page, "SELECT * FROM orders WHERE customer_id IN (3, 4, 5) ORDER BY id");
   await answer(page, /7 rows.*shards \d/s);
+  await opened.takeScreenshot("rows-task");
   await finish();
   await task.getByText("A hash does not keep neighbouring values together").waitFor();
   opened.assertNoProblems();

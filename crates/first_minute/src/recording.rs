@@ -6,7 +6,7 @@ use faultline_row_view::{Question, RowsView};
 use faultline_session::command::Command;
 use faultline_session::layout::layout;
 use faultline_session::{Session, sharing};
-use faultline_texts::{language, stamp};
+use faultline_texts::{language, stamp, text};
 use serde::{Deserialize, Serialize};
 
 /// The simulated time between two views, in ms.
@@ -60,6 +60,21 @@ impl Recording {
         });
         let steps = steps.collect::<Result<_, _>>()?;
         Ok(Recording { stamp: stamp_of(introduction, scenario), steps, link: sharing::share(&session)? })
+    }
+
+    /// Returns the line above a step's sentence.
+    pub fn tag(&self, step: usize) -> String {
+        match step {
+            0 => text!("first.about").to_string(),
+            number => {
+                text!("first.step", number, count = self.steps.len() - 1, design = self.steps[step].design)
+            }
+        }
+    }
+
+    /// Returns the class of a step's button, which is red if it causes a fault.
+    pub fn button_class(&self, step: usize) -> &'static str {
+        if self.steps.get(step + 1).is_some_and(|next| next.is_fault) { "big" } else { "go" }
     }
 
     pub fn encode(&self) -> Vec<u8> {

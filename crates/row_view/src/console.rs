@@ -4,9 +4,11 @@ use crate::table::shortened;
 use crate::view::{ClientView, ShownStatement, StatementState};
 use faultline_cluster::console::{ConsoleClient, Exchange};
 use faultline_cluster::run::ClusterRun;
+use faultline_cluster::sql_history::RowWrite;
 use faultline_measure::written::whole;
 use faultline_quantity::Unit;
-use faultline_rows::answer::{Origin, Output, RowRead, SqlError, Work};
+use faultline_rows::answer::{Origin, Output, SqlError, Work};
+use faultline_rows::key::Key;
 use faultline_tables::outline::{Operand, Outline, Verb};
 use faultline_tables::schema::Store;
 use faultline_texts::{separator, text};
@@ -76,7 +78,7 @@ fn statement(run: &ClusterRun, client: &ConsoleClient, number: usize, exchange: 
             match result {
                 Ok(output) => {
                     add_output(&mut shown, run, exchange, output);
-                    let overwrites = overwrites_unseen_write(&client.exchanges[..number], exchange);
+                    let overwrites = overwrites_unseen_write(run, &client.exchanges[..=number]);
                     shown.summary.extend(overwrites.then(|| format!(" {}", text!("console.lost-update"))));
                 }
                 Err(error) => {
@@ -133,28 +135,34 @@ fn add_output(shown: &mut ShownStatement, run: &ClusterRun, exchange: &Exchange,
         .extend((exchange.copies > 0).then(|| text!("console.copies", count = whole(exchange.copies))));
 }
 
-fn rows_read(exchange: &Exchange) -> impl Iterator<Item = &RowRead> {
-    let outputs = exchange.result.iter().flat_map(|(_, result)| result);
-    outputs.flat_map(|output| &output.reads).flat_map(|reads| &reads.rows)
-}
-
-/// Returns whether an update stores a constant in a row that has changed since its client last saw it. `earlier` has
-/// that client's earlier statements.
-fn overwrites_unseen_write(earlier: &[Rc<Exchange>], update: &Exchange) -> bool {
-    let Outline { verb, written, .. } = &update.outline;
-    let has_changed = |now: &RowRead| {
-        let mut seen = earlier
-            .iter()
-            .rev()
-            .filter_map(|own| Some((own, rows_read(own).find(|own| own.key == now.key)?)));
-        seen.next()
-            .is_some_and(|(own, then)| own.outline.verb == Verb::Select && then.mark.write != now.mark.write)
+/// Returns whether a statement has committed a constant to a row that another client had changed since this one read it.
+/// `own` has the client's statements up to that one.
+fn overwrites_unseen_write(run: &ClusterRun, own: &[Rc<Exchange>]) -> bool {
+    let (Some(history), Some(last)) = (run.sql_history(), own.last()) else { return false };
+    let is_among = |statements: &[Rc<Exchange>], write: &RowWrite| {
+        let first = history.typed_request_of(OperationId(write.mark.write));
+        first.is_some_and(|id| statements.iter().any(|own| own.requests.contains(&id)))
     };
-    let has_written = matches!(&update.result, Some((_, Ok(output))) if output.affected == Some(1));
-    *verb == Verb::Update
-        && has_written
-        && written.iter().any(|(_, operand)| matches!(operand, Operand::Constant(_)))
-        && rows_read(update).any(has_changed)
+    let sets_constant = |own: &Rc<Exchange>| {
+        let Outline { verb, written, .. } = &own.outline;
+        *verb == Verb::Update && written.iter().any(|(_, value)| matches!(value, Operand::Constant(_)))
+    };
+    let overwrites = |key: &Key| {
+        let seen = |(place, own): (usize, &Rc<Exchange>)| {
+            let reads = own.result.as_ref()?.1.as_ref().ok()?.reads.as_ref()?;
+            Some((place, reads.rows.iter().find(|read| read.key == *key)?.mark.write))
+        };
+        let (place, seen) = own.iter().enumerate().rev().find_map(seen)?;
+        let ended = last.result.as_ref()?.0;
+        let writes = history.writes().rev().filter(|write| write.key == *key && write.at <= ended);
+        let mut writes = writes.skip_while(|write| !is_among(own, write)).peekable();
+        let id = writes.peek()?.mark.write;
+        let replaced = writes.find(|write| write.mark.write != id)?;
+        Some(
+            replaced.mark.write != seen && !is_among(own, replaced) && own[place..].iter().any(sets_constant),
+        )
+    };
+    matches!(&last.written[..], [key] if overwrites(key) == Some(true))
 }
 
 fn is_on_ring(run: &ClusterRun, exchange: &Exchange) -> bool {

@@ -8,6 +8,7 @@
 //! Everything is read between two events, so it changes no trace hash. Whether a write is lost is the ledger's verdict.
 //! Texts have the internal names of nodes, until [`RowsView::with_titles`] replaces them.
 
+pub mod answer;
 mod caches;
 pub mod cards;
 mod choice;

@@ -10,6 +10,7 @@ use faultline_first_minute::{FILE, Recording, recording_file};
 use faultline_scenario::document::parse_tree;
 use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
+use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use yew::prelude::*;
 
@@ -30,6 +31,8 @@ enum Act {
     NextView,
     /// The main button was pressed.
     Press,
+    /// The plain front page has given way at the end of this step.
+    TakeOver(usize),
 }
 
 #[derive(Default)]
@@ -53,6 +56,7 @@ struct First {
     /// Set while the step plays.
     timer: Option<Timeout>,
     problem: Option<String>,
+    _takes_over: Option<EventListener>,
 }
 
 impl Component for First {
@@ -62,7 +66,15 @@ impl Component for First {
     fn create(context: &Context<Self>) -> Self {
         gallery::set_title(text!("first.title"));
         context.link().send_future(async { read().await.map_or_else(Act::Failed, Act::Read) });
-        First { send: context.link().callback(|act| act), ..First::default() }
+        let send = context.link().callback(|act| act);
+        let take_over = send.reform(Act::TakeOver);
+        // See `static/plain.js`.
+        let window = web_sys::window().expect("a page has a window");
+        let listener = EventListener::new(&window, "faultline-step", move |event| {
+            let step = js_sys::Reflect::get(event, &"detail".into()).ok().and_then(|own| own.as_f64());
+            take_over.emit(step.unwrap_or_default() as usize);
+        });
+        First { send, _takes_over: Some(listener), ..First::default() }
     }
 
     fn update(&mut self, _: &Context<Self>, act: Act) -> bool {
@@ -83,6 +95,7 @@ impl Component for First {
             Act::WorkerEvent(_) => return false,
             Act::Failed(why) => self.problem = Some(why),
             Act::NextView => self.show(self.step, self.shown + 1),
+            Act::TakeOver(step) => self.show_end_of(step),
             Act::Press if self.timer.is_some() => return false,
             Act::Press => match &self.recording {
                 Some(recording) if self.step + 1 == recording.steps.len() => {
@@ -107,6 +120,12 @@ impl First {
     fn begin(&mut self, bytes: &[u8]) {
         self.recording = Recording::decode(bytes, &self.files.introduction, &self.files.scenario);
         self.show(0, 0);
+    }
+
+    fn show_end_of(&mut self, step: usize) {
+        if let Some(own) = self.recording.as_ref().and_then(|recording| recording.steps.get(step)) {
+            self.show(step, own.views.len() - 1);
+        }
     }
 
     /// Shows a view, and waits for the time of the step's next.

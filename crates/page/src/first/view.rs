@@ -3,7 +3,7 @@
 use super::{Act, First};
 use crate::markup;
 use crate::playground::marked;
-use crate::rows::answer::statement;
+use crate::rows::console::statement;
 use faultline_row_view::cards::{self, Choice};
 use faultline_texts::text;
 use yew::prelude::*;
@@ -24,11 +24,7 @@ impl First {
         };
         let (step, next) = (&recording.steps[self.step], recording.steps.get(self.step + 1));
         let (view, is_playing) = (&step.views[self.shown].1, self.timer.is_some());
-        let tag = match self.step {
-            0 => text!("first.about").to_string(),
-            number => text!("first.step", number, count = recording.steps.len() - 1, design = step.design),
-        };
-        let class = if next.is_some_and(|next| next.is_fault) { "big" } else { "go" };
+        let (tag, class) = (recording.tag(self.step), recording.button_class(self.step));
         html! {
             <main class="minute">
                 <div role="status"><p class="tag">{ tag }</p><h1>{ marked(if is_playing { &step.meanwhile } else { &step.say }) }</h1></div>

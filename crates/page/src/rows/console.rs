@@ -1,13 +1,17 @@
 //! Renders the clients of the console: each one's statements with their answers, and its editor.
 
-use super::answer::statement;
 use super::{Act, Rows, RowsPanel, Use};
 use crate::lab::editor::source_of;
-use crate::site;
-use faultline_row_view::{ClientView, RowsView, client_name};
+use crate::playground::marked;
+use crate::{markup, site};
+use faultline_row_view::{ClientView, RowsView, ShownStatement, answer, client_name};
 use faultline_texts::text;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
+
+pub fn statement(own: &ShownStatement) -> Html {
+    html! { <key={own.number}>{ markup::render_with(answer::draw(own), &|text| marked(&text)) }</> }
+}
 
 impl Rows {
     pub(super) fn consoles(&self, props: &RowsPanel, view: &RowsView) -> Html {

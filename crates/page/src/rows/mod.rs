@@ -3,9 +3,8 @@
 //! The component asks the run's worker for a [`RowsView`] whenever the run has moved, one question at a time. While the run
 //! is paused, a statement advances it until the answer is there. [`cards`] renders the rows, and [`console`] the clients.
 
-pub mod answer;
 mod cards;
-mod console;
+pub mod console;
 
 use crate::run::{Moment, Run};
 use crate::shared::Shared;

@@ -189,8 +189,8 @@ fn an_update_says_when_it_overwrites_a_change_that_its_client_has_not_seen() {
         run.send(0, &read);
         run.send(1, &read);
         assert_eq!(run.send(0, "UPDATE videos SET views = 20 WHERE id = 1").summary, "OK, 1 row.");
-        run.send(0, "COMMIT");
-        let answer = run.send(1, &format!("UPDATE videos SET views = {value} WHERE id = 1"));
+        assert_eq!(run.send(0, "COMMIT").summary, "OK.");
+        let answer = run.send(1, &format!("UPDATE videos SET views = {value} WHERE id = 1; COMMIT"));
         assert_eq!(
             (answer.state, answer.summary.contains("a lost update")),
             (Done, is_lost_update),

@@ -1,6 +1,7 @@
 //! Builds the frames that the driver sends. Each has only the chart data and narration that the page still lacks.
 
 use super::{Driver, leads_to};
+use crate::answers::since_last_bucket;
 use crate::explanation::Explanation;
 use crate::following::{FollowedKey, Key};
 use crate::frame::{Frame, Line, MarkFrame};
@@ -23,8 +24,8 @@ pub(super) struct SentToPage {
 }
 
 /// What explanations change with: the numbers of buckets, of changes to the story and of lost writes, and whether the
-/// run is over.
-type Progress = (usize, u64, u64, bool);
+/// run is over, and whether a request has failed since the last bucket of a paused run.
+type Progress = (usize, u64, u64, bool, bool);
 
 impl Driver {
     /// Adds the run's explanations and the followed key to each frame from now on.
@@ -58,7 +59,8 @@ impl Driver {
         let own = || session.clusters().iter().enumerate().filter(|(_, run)| run.is_here());
         let buckets = own().map(|(_, run)| run.buckets().len()).sum();
         let lost = own().map(|(_, run)| run.lost_acknowledged_writes()).sum();
-        let state = (buckets, self.sent.lines, lost, session.is_over());
+        let has_new_failures = !self.playing && own().any(|(_, run)| since_last_bucket(run).failures() > 0);
+        let state = (buckets, self.sent.lines, lost, session.is_over(), has_new_failures);
         if self.sent.explained.as_ref().is_none_or(|(known, _)| *known != state) {
             let all =
                 own().flat_map(|(at, _)| (extensions.explain)(session, at, &frame.clusters[at].figures));

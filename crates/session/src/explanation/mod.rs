@@ -169,8 +169,11 @@ pub(crate) fn with_figures(session: &Session, cluster: usize, figures: &Figures)
             (group, fault) => group.is_none() && fault.is_none(),
         };
         let own = Vec::from_iter(causes.iter().filter(is_own));
-        let is_pending =
-            run.pending_faults().iter().any(|fault| group.as_ref().is_some_and(|own| own.contains(fault)));
+        // A failure is diagnosed when its bucket ends, and the run may be paused before that.
+        let is_undiagnosed =
+            causes.is_empty() && !session.is_over() && crate::answers::since_last_bucket(run).failures() > 0;
+        let is_pending = is_undiagnosed
+            || run.pending_faults().iter().any(|fault| group.as_ref().is_some_and(|own| own.contains(fault)));
         // Requests that fail while draining may do so because a fault ends then, so the heading uses the
         // drained run's times.
         let timed =
@@ -229,8 +232,6 @@ fn describe_no_harm(session: &Session, run: &ClusterRun, figures: &Figures, caus
     let is_over = session.is_over();
     let sentence = if causes.iter().any(|cause| cause.fault.is_none()) {
         text!("explanation.no-more-harm", is_over)
-    } else if !is_over && crate::answers::since_last_bucket(run).failures() > 0 {
-        return text!("explanation.pending").to_string();
     } else if figures.checked == Checked::All
         && run.injected_faults().iter().all(|fault| fault.p99_before_ms == 0.0)
     {

@@ -143,10 +143,16 @@ impl Process for Host {
         }
     }
 
-    fn service_time(&self, _: NodeId, packet: &Packet, _: SimDuration, stream: &mut Stream) -> SimDuration {
+    fn service_time(
+        &self,
+        _: NodeId,
+        packet: &Packet,
+        waited: SimDuration,
+        stream: &mut Stream,
+    ) -> SimDuration {
         match (self, packet) {
             (Host::Node(node), Packet::Ring(RingMessage::Cells(message))) => {
-                node.cell_service(message, stream)
+                node.cell_service(message, waited, stream)
             }
             _ => SimDuration(50_000).scaled(stream.exponential()),
         }
