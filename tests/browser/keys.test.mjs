@@ -62,11 +62,13 @@ test("the ring names the node that it suspects, and a film is of the latest faul
   const { page } = opened;
   await playUntil(opened, 1);
   await press(page, "Spike the load");
-  await press(page, "Break it");
+  await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
   await playUntil(opened, 6);
   await press(page, "Crash a node");
-  await press(page, "Break it");
-  await page.locator(".picture text", { hasText: /suspects Node \d/ }).first().waitFor({ timeout: 90_000 });
+  await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("button", { name: /suspects Node 1/ }).first().waitFor({ timeout: 60_000 });
+  await page.getByText("Node 1 down?").first().waitFor();
+  await opened.takeScreenshot("suspects");
   await press(page, "Pause");
   await fromMenu(page, /^Save/);
   await press(page, "A film of the fault (GIF)");

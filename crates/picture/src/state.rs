@@ -282,7 +282,10 @@ pub(crate) fn fitted_into(words: &str, card_width: f32, room: usize) -> Vec<Stri
     let fits = |line: &str| width_of(line, TEXT_SIZE) <= width;
     let mut clauses = words.split(separator());
     let first = clauses.next().unwrap_or_default();
-    let mut lines = wrapped(first, width, TEXT_SIZE);
+    // The name of a suspected node must not be cut off or split.
+    let suspect = first.strip_prefix(&text!("picture.suspects", node = "")).filter(|_| !fits(first));
+    let brief = suspect.map(|node| text!("picture.suspects-briefly", node));
+    let mut lines = wrapped(brief.as_deref().unwrap_or(first), width, TEXT_SIZE);
     if lines.len() > room {
         // A figure says more than its label: “cache: 40 % hits” becomes “40 % hits”.
         let figure = first.split_once(": ").map(|(_, figure)| figure);
