@@ -15,7 +15,7 @@ fn solves((lesson, task): (&str, &str), statements: &[(u32, &str, &str)], faults
     let attempt: Attempt =
         serde_json::from_value(json!({"statements": statements, "faults": faults})).unwrap();
     let figure = &lesson.figure(&task.figure).unwrap().figure;
-    let scenario = figure.base(&|_: &str| Err("it has its own design".to_string())).unwrap();
+    let scenario = figure.base(|_: &str| Err("it has its own design".to_string())).unwrap();
     task.is_reached(&Trial::of(figure, &scenario, None, &attempt).unwrap().outcome(None).report).unwrap()
 }
 
