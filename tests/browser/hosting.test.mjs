@@ -10,6 +10,8 @@ import { serve } from "./host.mjs";
 const SLOW = { offline: false, latency: 150, downloadThroughput: 1_600_000 / 8, uploadThroughput: 750_000 / 8 };
 const READABLE_MS_MAX = 2_000;
 const BREAKABLE_MS_MAX = 10_000;
+/** The SQL engine doubles the download. */
+const WITH_TABLES_MS_MAX = 30_000;
 
 let browser;
 let host;
@@ -88,21 +90,23 @@ function timeWhenPressable(name) {
   return button.contains(document.elementFromPoint(x + width / 2, y + height / 2)) && performance.now();
 }
 
-for (const [where, hash, isNewcomer, press] of [
-  ["a scenario without tables", "#/s/video-views", false, "Crash a node"],
-  ["a scenario's address", "#/s/with-a-cache", false, "Crash a node"],
+for (const [where, hash, msMax] of [
+  ["a scenario without tables", "#/s/video-views", BREAKABLE_MS_MAX],
+  ["a scenario's address", "#/s/with-a-cache", BREAKABLE_MS_MAX],
+  ["a scenario with tables", "#/s/videos", WITH_TABLES_MS_MAX],
 ]) {
-  test(`on a slow connection a fault can be pressed within 10 s in ${where}`, long, async (context) => {
-        let ms;
+  test(`on a slow connection a fault can be pressed within ${msMax / 1000} s in ${where}`, long, async (context) => {
+    const press = "Crash a node";
+    let ms;
     const canBreak = async (page) => {
       ms = await (await page.waitForFunction(timeWhenPressable, press)).jsonValue();
       await page.getByRole("button", { name: press }).click({ trial: true });
     };
-    const { opened, ms: confirmedMs } = await timed(hash, canBreak, { isNewcomer, keepsFiles: true });
+    const { opened, ms: confirmedMs } = await timed(hash, canBreak, { isNewcomer: false, keepsFiles: true });
 
     const bytes = (await opened.transfers()).reduce((sum, { gzipBytes }) => sum + gzipBytes, 0);
     context.diagnostic(`${where}: after ${Math.round(ms)} ms (${Math.round(confirmedMs)} ms for Playwright) and ${bytes} bytes`);
-    assert.ok(ms <= BREAKABLE_MS_MAX, `${ms} ms`);
+    assert.ok(ms <= msMax, `${ms} ms`);
     await opened.close();
   });
 }
