@@ -41,8 +41,11 @@ pub(crate) fn is_under_way(run: &ClusterRun, script: &FaultSchedule) -> bool {
 fn failures(run: &ClusterRun, script: &FaultSchedule) -> Vec<SimTime> {
     let first = script.faults().iter().map(|fault| fault.begin).min();
     let Some(first) = first.filter(|first| *first <= run.world().now()) else { return Vec::new() };
-    let buckets =
-        Vec::from_iter(run.buckets().iter().map(|bucket| (bucket.counts.ok, bucket.counts.errors())));
+    let buckets = Vec::from_iter(
+        run.buckets()
+            .iter()
+            .map(|bucket| (bucket.counts.ok + bucket.counts.rejected, bucket.counts.failures())),
+    );
     let failing_share = |buckets: &[(u64, u64)]| {
         let (ok, errors) = buckets.iter().fold((0, 0), |sum, (ok, errors)| (sum.0 + ok, sum.1 + errors));
         errors as f64 / (ok + errors).max(1) as f64

@@ -5,6 +5,7 @@ use super::holding::visit_rows;
 use super::tables::Tables;
 use faultline_engine::PagedVec;
 use faultline_workload::holding::{Custody, Held, Visit};
+use faultline_workload::keys::KeySpace;
 use faultline_workload::operation::KeyId;
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -60,8 +61,8 @@ impl Archive {
     }
 
     /// Passes a row's version in each backup snapshot to a visitor.
-    pub(crate) fn visit_row(&self, key: KeyId, visit: Visit) {
-        let rows = self.generations.iter().map(|generation| generation.snapshot.tables.row(key).content);
+    pub(crate) fn visit_row(&self, key: KeyId, keys: &KeySpace, visit: Visit) {
+        let rows = self.generations.iter().map(|generation| generation.snapshot.tables.last_write(key, keys));
         rows.filter(|content| content.version > 0)
             .for_each(|content| visit(Held::new(key, content, Custody::Backup)));
     }

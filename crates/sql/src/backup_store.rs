@@ -279,7 +279,9 @@ impl Holder for BackupStore {
     type Disk = BackupDisk;
 
     fn row(&self, medium: Medium<BackupDisk>, key: KeyId, visit: Visit) {
-        self.archives(medium).into_iter().for_each(|archive| archive.visit_row(key, visit));
+        self.archives(medium)
+            .into_iter()
+            .for_each(|archive| archive.visit_row(key, &self.settings.keys, visit));
     }
 
     fn pending(&self, medium: Medium<BackupDisk>, visit: Visit) {

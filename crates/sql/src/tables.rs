@@ -8,6 +8,8 @@ use faultline_engine::paged::PAGE_ENTRIES;
 use faultline_raft::StateMachine;
 use faultline_rows::store::{Content, HEADER_BYTES, Store};
 use faultline_rows::value::Row;
+use faultline_workload::keys::KeySpace;
+use faultline_workload::operation::Versioned;
 use faultline_workload::operation::{Cell, KeyId};
 use faultline_workload::transaction::TransactionId;
 use std::fmt;
@@ -89,6 +91,14 @@ impl Tables {
     #[inline]
     pub fn row(&self, key: KeyId) -> Cell {
         self.rows.value(key)
+    }
+
+    /// Returns the last write of a row, which is a plain one or belongs to a SQL table.
+    pub fn last_write(&self, key: KeyId, keys: &KeySpace) -> Versioned {
+        match keys.row_ids().and_then(|ids| ids.mark(key)) {
+            Some(mark) => self.store.mark(&mark).map(Versioned::of_mark).unwrap_or_default(),
+            None => self.row(key).content,
+        }
     }
 
     pub fn store(&self) -> &Store {

@@ -309,7 +309,8 @@ impl Manager {
             Some(cause) => return Err(cause.into()),
             None => {}
         }
-        let after = request.written(content.number, 0);
+        let value = request.value_after(if count > 0 { content.value } else { 0 });
+        let after = Versioned { value, ..request.written(content.number, 0) };
         let cell = Cell { content: after, bytes: request.bytes, count: request.count_after(count) };
         let is_first = self.versions.uncommitted(request.key).is_none();
         let is_inserted = !before.exists() || !is_first && before.is_inserted;

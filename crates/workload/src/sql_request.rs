@@ -29,6 +29,10 @@ use std::rc::Rc;
 /// The attempt number that tells an abort from the statement before it. Attempts stay below it.
 const ABORT_ATTEMPT: u8 = 32;
 
+/// Stands for the binlog position of a commit that a query proxy has answered, which can have one on each shard. No replica
+/// has reached it.
+pub const UNKNOWN_POSITION: u64 = u64::MAX;
+
 /// What observers learn of a request. `call` is the id of one step in one attempt.
 #[derive(Clone, Debug)]
 pub enum Note {
@@ -139,6 +143,9 @@ pub struct SqlRequest {
     has_effect: bool,
     uncommitted: Writes,
     committed: Vec<Writes>,
+    /// For each store's part, the binlog position of the request's last write there. Its later queries carry that, so that
+    /// a database can let them read their own writes.
+    positions: Vec<(usize, u64)>,
     work: Work,
     /// The last statement's response, whose size is that of its rows.
     last: Option<Response>,
@@ -171,6 +178,7 @@ impl SqlRequest {
             has_effect: false,
             uncommitted,
             committed: Vec::new(),
+            positions: Vec::new(),
             work: Work::default(),
             last: None,
         }
@@ -317,6 +325,15 @@ impl SqlRequest {
         }
         let (request, write_id, isolation) = match &mut self.open {
             Some((open, _, isolation)) => (open.enlist(request), open.id.0, *isolation),
+            None if request.kind == OperationKind::Query => {
+                let part = tables.database.schema().tables[target.table].part;
+                let own = self.positions.iter().rfind(|(own, _)| *own == part);
+                (
+                    Request { after: own.map_or(request.after, |(_, position)| *position), ..request },
+                    step.0,
+                    None,
+                )
+            }
             None => (request, step.0, None),
         };
         let row = statement
@@ -378,6 +395,9 @@ impl SqlRequest {
         }
         if commits {
             let write = self.open.take().map_or(step, |(open, ..)| OperationId(open.id.0));
+            let position = Some(response.result.version).filter(|own| *own > 0).unwrap_or(UNKNOWN_POSITION);
+            let part = |table: &usize| tables.database.schema().tables[*table].part;
+            self.positions.extend(self.uncommitted.tables.first().map(|table| (part(table), position)));
             self.commit(write, tables);
             self.has_effect |= sent.is_write();
             ctx.note(Note::Confirmed { write });

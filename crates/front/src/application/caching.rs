@@ -118,7 +118,7 @@ impl Application {
             {
                 self.forget_look_up(id);
                 let Some(&task @ Task { request, .. }) = self.tasks.get(id.0) else { return };
-                match cell.filter(|cell| cell.content.version >= request.after) {
+                match cell.filter(|cell| task.row.is_some() || cell.content.version >= request.after) {
                     Some(cell) => {
                         self.hits += 1;
                         self.fill_caches(

@@ -5,6 +5,7 @@ mod aggregation;
 mod architectures;
 mod backups;
 mod behaviours;
+mod beside_tables;
 mod charts;
 mod connection_limit;
 mod consumers;

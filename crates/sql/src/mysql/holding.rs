@@ -12,7 +12,7 @@ use faultline_rows::key::IndexId;
 use faultline_workload::holding::{
     Custody, Held, Holder, Inspection, Medium, Reader, Span, StorageState, Visit, visit_writes,
 };
-use faultline_workload::operation::{KeyId, Request, Versioned};
+use faultline_workload::operation::{KeyId, Request};
 use faultline_workload::transaction::TransactionId;
 
 impl MySql {
@@ -101,11 +101,7 @@ impl Holder for MySql {
     type Disk = MySqlDisk;
 
     fn row(&self, medium: Medium<MySqlDisk>, key: KeyId, visit: Visit) {
-        let tables = self.tables_in(medium);
-        let content = match self.settings.keys.row_ids().and_then(|ids| ids.mark(key)) {
-            Some(mark) => tables.store().mark(&mark).map(Versioned::of_mark).unwrap_or_default(),
-            None => tables.row(key).content,
-        };
+        let content = self.tables_in(medium).last_write(key, &self.settings.keys);
         if content.version > 0 && !self.has_given_away(key) {
             visit(Held::new(key, content, Custody::Table));
         }

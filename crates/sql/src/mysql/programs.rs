@@ -11,6 +11,7 @@ use crate::binlog::{CommitStep, Entry, Logged};
 use crate::cost::{Cost, times};
 use crate::event::{SqlHost, SqlToken};
 use crate::message::{Routed, SqlMessage};
+use crate::settings::ReadRouting;
 use crate::settings::Transactions;
 use crate::shard_map::KeyRange;
 use faultline_engine::custody::{Effect, Report, Write};
@@ -154,12 +155,12 @@ impl MySql {
 
     pub fn on_statement<P: SqlHost>(&mut self, proxy: NodeId, routed: Routed, ctx: &mut Context<P>) {
         let Routed { ticket, request, call, epoch, remaining, .. } = routed;
-        self.admit(
-            proxy,
-            Execute { ticket, request, epoch, remaining, wait: SimDuration::ZERO },
-            Some(call),
-            ctx,
-        );
+        let wait = if let ReadRouting::ReadYourWrites { wait } = self.settings.reads {
+            wait
+        } else {
+            SimDuration::ZERO
+        };
+        self.admit(proxy, Execute { ticket, request, epoch, remaining, wait }, Some(call), ctx);
     }
 
     /// Returns why a statement must not run on this shard's rows. Without a query proxy, it needs all rows here.
@@ -167,6 +168,8 @@ impl MySql {
         let owned = self.range.map(KeyRange::points);
         match &query.program.as_ref()?.call.assumes {
             Some((_, assumed)) => (owned.as_ref() != Some(assumed)).then_some(Cause::StaleMap),
+            // A server that has lost its disk owns no rows yet.
+            None if self.range.is_none() => Some(Cause::Restoring),
             None => (self.range != Some(KeyRange::ALL)).then_some(Cause::CrossShard),
         }
     }

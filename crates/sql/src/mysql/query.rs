@@ -6,6 +6,7 @@ use super::{MySql, SUSPENDED_MAX};
 use crate::event::{SqlHost, SqlTimer, SqlToken};
 use crate::message::{Remaining, Row, SqlMessage};
 use crate::query_proxy::gather::answer_with_rows;
+use crate::settings::ReadRouting;
 use crate::shard_map::KeyRange;
 use faultline_engine::{Context, NodeId, SimDuration, SimTime, Ticket};
 use faultline_rows::program::Call;
@@ -73,7 +74,12 @@ impl MySql {
         call: Option<Rc<Call>>,
         ctx: &mut Context<P>,
     ) {
-        let Execute { ticket, request, epoch, remaining, wait } = execute;
+        let Execute { ticket, mut request, epoch, remaining, wait } = execute;
+        // A statement names its request's earlier writes, whether or not this server has to wait for them.
+        let waits = matches!(self.settings.reads, ReadRouting::ReadYourWrites { .. }) && !self.is_primary();
+        if call.is_some() && !request.needs_primary() && !waits {
+            request.after = 0;
+        }
         let query = PendingQuery { proxy, ticket, request, epoch, program: call.map(Program::of) };
         if let Some(id) = request.transaction_id().filter(|_| request.is_abort()) {
             self.abort(id, ctx);

@@ -94,6 +94,7 @@ impl MySql {
         query: PendingQuery,
         ctx: &mut Context<P>,
     ) {
+        query.request.report_addition(false, ctx);
         let changes = self.transactions().manager.changes(id);
         match self.validate(id, &changes, &query, ctx) {
             Some(rows) if rows.is_empty() && changes.is_empty() && stage != CommitStep::Decide => {

@@ -6,6 +6,7 @@ use crate::settings::ReadRouting;
 use crate::shard_map::Sharding;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_workload::operation::Request;
+use faultline_workload::sql_request::UNKNOWN_POSITION;
 
 /// Time for which an unresponsive shard proxy or replica is avoided, if its shard has another.
 const AVOID_FOR: SimDuration = SimDuration::from_ms(1_000);
@@ -59,7 +60,11 @@ impl QueryProxy {
     }
 
     pub(super) fn is_for_primary(&self, request: &Request, part: Part) -> bool {
-        request.needs_primary() || part.fell_back || self.settings.reads == ReadRouting::Primary
+        let is_read_there = match self.settings.reads {
+            ReadRouting::ReadYourWrites { .. } => request.after == UNKNOWN_POSITION,
+            reads => reads == ReadRouting::Primary,
+        };
+        request.needs_primary() || part.fell_back || is_read_there
     }
 
     /// Returns whether [`pick`](Self::pick) would now send this subquery to a node other than `refused`.

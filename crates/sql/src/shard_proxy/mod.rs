@@ -48,6 +48,7 @@ use faultline_rows::program::Call;
 use faultline_workload::operation::{
     Cause, Cell, KeyId, OperationId, OperationKind, Outcome, Request, Response, ServedBy,
 };
+use faultline_workload::sql_request::UNKNOWN_POSITION;
 use faultline_workload::statement::Answered;
 use faultline_workload::transaction::TransactionId;
 use std::collections::BTreeMap;
@@ -634,7 +635,7 @@ impl ShardProxy {
             ReadRouting::ReadYourWrites { wait } => {
                 let has_it = |backend: &Backend| backend.executed >= request.after;
                 let found = self.next_replica(primary, now, has_it);
-                let may_wait = wait > SimDuration::ZERO;
+                let may_wait = wait > SimDuration::ZERO && request.after != UNKNOWN_POSITION;
                 let waits = || may_wait.then(|| self.next_replica(primary, now, |_| true)).flatten();
                 found.or_else(waits).unwrap_or(primary)
             }
