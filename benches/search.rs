@@ -13,7 +13,7 @@ fn main() {}
 
 #[cfg(not(target_arch = "wasm32"))]
 fn main() {
-    use faultline_search::{Pass, Search, SearchRequest, threads};
+    use faultline_search::{Pass, Search, SearchRequest};
 
     /// A search that has found nothing by then counts as this many.
     const SCHEDULES: u32 = 500;
@@ -36,7 +36,7 @@ fn main() {
                 ..requests[design].clone()
             };
             let mut search = Search::new(request).expect("it can be searched");
-            threads::finish(&mut search, cores, &mut ());
+            faultline_jobs::finish(&mut search, cores);
             f64::from(search.schedules())
         };
         median(by_seed.iter().map(count).collect())

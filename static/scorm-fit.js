@@ -18,7 +18,7 @@ const WORK = /^faultline-(lesson-|plan-|lab-(?!figure:))/;
 /** The keys of the programs that a reader has edited in figures. */
 const FIGURE = /^faultline-lab-figure:/;
 /** The keys of short entries that say who the student is, and where. */
-const BOOKMARK = /^faultline-(student|following|last-lesson|language|theme|challenge-|walkthrough-)/;
+const BOOKMARK = /^faultline-(student|following|last-lesson|language|theme|challenge-|level-|walkthrough-)/;
 /** The fields of an entry of work that are tables. */
 const TABLES = ["predictions", "tasks", "practice", "attempts", "answers", "responses", "exam", "programs", "passed"];
 

@@ -21,7 +21,7 @@ const ANSWER_HOLDS = 10_000;
 /** How long the host is waited for when nobody else waits, in ms. */
 const PATIENCE_MAX = 20_000;
 /** The folders whose `index.json` lists what is in them. */
-const LISTING = ["lessons", "walkthroughs", "labs", "plans", "scenarios", "interviews", "challenges", "incidents"].map((name) => `static/${name}/`);
+const LISTING = ["lessons", "walkthroughs", "labs", "plans", "scenarios", "interviews", "campaign", "challenges", "incidents"].map((name) => `static/${name}/`);
 /** A language is kept only once it is spoken. English is in the program. */
 const LANGUAGES = "static/texts/";
 /** An earlier edition of an interview question is kept only for somebody who has begun an interview on it. */

@@ -7,12 +7,13 @@ use std::{env, fs};
 use serde_json::Value;
 
 /// Each content folder in `static/`, with the extension of its files.
-const FOLDERS: [(&str, &str); 8] = [
+const FOLDERS: [(&str, &str); 9] = [
     ("scenarios", "json"),
     ("lessons", "md"),
     ("walkthroughs", "md"),
     ("labs", "md"),
     ("plans", "json"),
+    ("campaign", "json"),
     ("challenges", "json"),
     ("incidents", "json"),
     ("interviews", "json"),

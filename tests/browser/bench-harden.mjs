@@ -17,16 +17,16 @@ export async function benchHardening(browser, url) {
   const { page } = opened;
   const seconds = {};
   const time = async (press, results) => {
-    await page.getByRole("button", { name: press, exact: true }).click();
+    await page.getByRole("button", { name: press, exact: true }).last().click();
     const began = performance.now();
     for (const [name, shown] of Object.entries(results)) {
       await shown.first().waitFor({ timeout: 600_000 });
       seconds[name] = Math.round((performance.now() - began) / 100) / 10;
     }
   };
-  await time("Can it be broken?", {});
+  await time("Break it", {});
   await time("Try to break it", { "first row": page.locator(".spots tbody tr"), table: page.locator(".weak-spots h3") });
-  await time("Make it hold", {
+  await time("Fix it", {
     fixes: page.locator(".repair li"),
     prices: page.locator(".repair .total"),
     confirmed: page.locator(".repair h3", { hasText: "full search" }),

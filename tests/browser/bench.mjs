@@ -90,7 +90,7 @@ async function compare(scenario) {
 /** The time from the press that starts a search until its first worker is ready, and until its first run is over. */
 async function searches() {
   const rows = {};
-  for (const [opens, starts] of [["Can it be broken?", "Try to break it"], ["Right-size (find a cheaper design)", "Start"]]) {
+  for (const [opens, starts] of [["Break it", "Try to break it"], ["Right-size (find a cheaper design)", "Start"]]) {
     const page = await open("video-views", { url: site.url, cores });
     await (opens.startsWith("Right-size") ? fromDesignMenu(page, "Gossip ring", opens) : press(page, opens));
     const [ready, over] = await page.getByRole("button", { name: starts, exact: true }).evaluate((button) => new Promise((resolve) => {

@@ -1,4 +1,4 @@
-// "Can it be broken?": the page finds what the command line finds, and tasks are graded by it.
+// "Break it": the page finds what the command line finds, and tasks are graded by it.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -20,7 +20,7 @@ test("three workers find the faults and the run that the command line finds, als
   const { page } = opened;
   const press = (name) => page.getByRole("button", { name, exact: true }).click();
   await page.evaluate(() => Object.defineProperty(navigator, "hardwareConcurrency", { value: 4 }));
-  await press("Can it be broken?");
+  await press("Break it");
   await page.getByText("What the search leaves out").click();
   await page.getByText("Nobody promotes a replica by hand").waitFor();
   // The search is short: its workers hear nothing until it is stopped.
@@ -29,7 +29,7 @@ test("three workers find the faults and the run that the command line finds, als
   await press("Stop");
   await deliver();
   await page.keyboard.press("Escape");
-  await press("Can it be broken?");
+  await press("Break it");
   await press("Continue");
   await page.getByRole("button", { name: "Find the smallest break" }).click({ timeout: 90_000 });
   await page.getByText(titled(broken.sentence)).waitFor({ timeout: 90_000 });
@@ -40,7 +40,7 @@ test("three workers find the faults and the run that the command line finds, als
   assert.equal(new URL(page.url()).hash, broken.address);
 
   await page.keyboard.press("Escape");
-    await press("Can it be broken?");
+    await press("Break it");
   await page.getByRole("dialog").getByText(titled(broken.sentence)).waitFor();
   opened.assertNoProblems();
   await opened.close();

@@ -77,10 +77,10 @@ test("a candidate names a duration, accepts a consequence, and marks their own a
   await opened.close();
 });
 
-test("Practise and Interview begin with the two plans", async () => {
-  for (const [address, plan, day] of [["practise", "An interview in a week", "Day 7"], ["interview", "You know the books", "Day 3"]]) {
+test("the interviews lead to their plan, and the plans to its other forms", async () => {
+  for (const [address, plan, day] of [["interview", "follow a plan", "Day 7"], ["plan", "You know the books", "Day 3"]]) {
     const opened = await openPage(browser, { url: `${settings.url}#/${address}` });
-    await opened.page.locator(".cards").first().getByRole("link", { name: plan }).click();
+    await opened.page.getByRole("link", { name: plan }).click();
     await opened.page.getByText(day).first().waitFor();
     opened.assertNoProblems();
     await opened.close();

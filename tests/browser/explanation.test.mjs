@@ -13,7 +13,7 @@ const LAPTOP = { viewport: { width: 1280, height: 720 } };
 
 async function inject({ page }, fault) {
   await page.getByRole("button", { name: fault }).click();
-  await page.getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("button", { name: "Start the fault" }).click();
 }
 
 function isInSight(element) {
@@ -82,7 +82,7 @@ test("an overloaded ring is told as a ring, on a phone in the dark theme", long,
   await playUntil(opened, 2);
   await page.getByRole("button", { name: "Spike the load" }).click();
   await page.getByRole("radio", { name: "×16" }).check();
-  await page.getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("button", { name: "Start the fault" }).click();
   const cause = page.locator(".cause", { hasText: /^\d*Ring got more work/ });
   await cause.waitFor({ timeout: 40_000 });
   await page.locator(".explanation.effect", { hasText: "requests failed" }).first().waitFor({ timeout: 40_000 });

@@ -1,4 +1,4 @@
-// The table of weak spots, and "Make it hold": the fixes, their prices, and what using them does to the board.
+// The table of weak spots, and "Fix it": the fixes, their prices, and what using them does to the board.
 
 import assert from "node:assert/strict";
 import { after, before, test } from "node:test";
@@ -33,7 +33,7 @@ async function openBoard(options) {
   };
   const opened = await openPage(browser, { url: `${settings.url}#/build`, prepare, ...options });
   await partIn(opened.page, "Redis").waitFor();
-  await button(opened.page, "Can it be broken?").click();
+  await button(opened.page, "Break it").click();
   await button(opened.page, "Try to break it").waitFor();
   return opened;
 }
@@ -51,7 +51,7 @@ test("weak spots are listed and marked, and a fix is priced, used and undone", m
   await redis.getByText(/unsynced writes/).waitFor();
   assert.equal(await page.locator(".picture .weak-spot").count(), 1);
 
-  await button(page, "Make it hold").click();
+  await button(page.getByRole("dialog"), "Fix it").click();
   const fix = page.locator(".repair li", { hasText: "Redis: Save every write to an append-only file" });
   await fix.getByText(/no extra cost, writes \+/).waitFor(SLOW);
   await fix.getByRole("checkbox").uncheck();
@@ -78,14 +78,14 @@ for (const [name, options] of Object.entries({ laptop: { screen: LAPTOP }, phone
     const { page } = opened;
     await opened.takeScreenshot(`harden-form-${name}`);
     await button(page, "Try to break it").click();
-    await button(page, "Make it hold").waitFor(SLOW);
+    await button(page.getByRole("dialog"), "Fix it").waitFor(SLOW);
     await opened.takeScreenshot(`harden-table-${name}`);
     assert.deepEqual(await opened.accessibilityViolations(), []);
     await page.keyboard.press("Escape");
     await page.locator(".picture .weak-spot").first().scrollIntoViewIfNeeded();
     await opened.takeScreenshot(`harden-marks-${name}`);
-    await button(page, "Can it be broken?").click();
-    await button(page, "Make it hold").click();
+    await button(page, "Break it").click();
+    await button(page.getByRole("dialog"), "Fix it").click();
     await button(page, "Stop").click();
     await button(page, "Continue").click();
     await page.getByText(/^Without faults: It costs/).waitFor(SLOW);
@@ -101,7 +101,7 @@ for (const [name, options] of Object.entries({ laptop: { screen: LAPTOP }, phone
     await page.waitForURL(/#\/build$/);
     await partIn(page, "Redis").waitFor();
     await page.waitForFunction(() => document.querySelectorAll(".stage .picture").length === 1);
-    await button(page, "Can it be broken?").click();
+    await button(page, "Break it").click();
     await button(page, "Use these fixes").click();
     await page.waitForFunction(() => localStorage["faultline-board"].includes("load_balancer"));
 
@@ -116,10 +116,10 @@ test("a part that is not wired yet stays on the board when fixes are used", long
   await page.keyboard.press("Escape");
   await addParts(page, "Workers");
   await showFaults(page);
-  await button(page, "Can it be broken?").click();
+  await button(page, "Break it").click();
   await page.getByRole("checkbox", { name: /At least 95.*succeed$/ }).uncheck();
   await button(page, "Try to break it").click();
-  await button(page, "Make it hold").click(SLOW);
+  await button(page.getByRole("dialog"), "Fix it").click(SLOW);
   await button(page, "Use this fix").click(SLOW);
   await page.waitForFunction(() => localStorage["faultline-board"].includes("every_write"));
   await partIn(page, "Workers").waitFor();

@@ -26,7 +26,7 @@ test("a key has a value on each replica, a typed one only a home, and a partitio
 
   await playUntil(opened, 1);
   await press(page, "Cut the network");
-  await press(page, "Break it");
+  await press(page, "Start the fault");
   await ring.locator(".card-value", { hasText: "stale" }).first().waitFor({ timeout: 60_000 });
   await press(page, "Pause");
   await page.getByRole("button", { name: "Play", exact: true }).waitFor();
@@ -62,10 +62,10 @@ test("the ring names the node that it suspects, and a film can be of the latest 
   const { page } = opened;
   await playUntil(opened, 1);
   await press(page, "Spike the load");
-  await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await playUntil(opened, 6);
   await press(page, "Crash a node");
-  await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await page.getByText("Node 1 down?").first().waitFor({ timeout: 40_000 });
   await opened.takeScreenshot("suspects");
   await press(page, "Pause");

@@ -17,7 +17,7 @@ async function crash() {
   const opened = await openPage(browser, { url: `${settings.url}#/s/video-views`, prepare: withCores(4) });
   const { page } = opened;
   await press(page, "Crash a node");
-  await press(page, "Break it");
+  await press(page, "Start the fault");
   const simulating = () => page.workers().filter((worker) => worker.url().includes("worker-boot.js"));
   while (simulating().length < 3) await page.waitForEvent("worker");
   const lanes = simulating().slice(1);
@@ -41,7 +41,7 @@ async function assertSameAsNative(opened) {
 test("a run on two workers has the command line's trace hash", mainPath, async () => {
   const { opened } = await crash();
   await press(opened.page, "Cut the network");
-  await press(opened.page, "Break it");
+  await press(opened.page, "Start the fault");
   await assertSameAsNative(opened);
   opened.assertNoProblems();
 });

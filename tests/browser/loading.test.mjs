@@ -148,7 +148,7 @@ test("a fault strikes before the code that explains it has arrived, and the next
   const { page } = opened;
   const inject = async (fault) => {
     await page.getByRole("button", { name: fault, exact: true }).click();
-    await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+    await page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   };
   await runs(opened);
   await inject("Crash a node");

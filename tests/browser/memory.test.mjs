@@ -36,7 +36,7 @@ async function playFutures(opened, name) {
     await slider.press("Home");
     await page.locator('[role=slider][aria-valuetext^="0."]').waitFor();
     await press("Crash a node");
-    await press("Break it");
+    await press("Start the fault");
     await page.getByRole("button", { name: `${future} futures` }).waitFor();
     if (MINUTES > 0) {
       await press(/^(Play|Pause)$/);

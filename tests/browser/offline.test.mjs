@@ -126,7 +126,7 @@ test("a new version is offered, and the run is there again after it", long, asyn
   await opened.page.reload();
   await plays(opened);
   await opened.page.getByRole("button", { name: "Crash a node" }).click();
-  await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await opened.page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await opened.page.getByRole("button", { name: /^End it/ }).waitFor();
   const offer = opened.page.getByRole("status").filter({ hasText: "A new version" });
   await offer.waitFor({ timeout: IDLE_MS });

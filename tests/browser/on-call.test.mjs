@@ -48,7 +48,8 @@ test("on a phone, a wrong address leads to the list, and a night has its seed in
   const { page } = opened;
   await page.getByText("This address names no incident").waitFor();
   await page.getByRole("link", { name: "Practise" }).click();
-  await page.getByRole("link", { name: "On call" }).click();
+  await page.getByRole("link", { name: "Campaign" }).click();
+  await page.getByRole("link", { name: "All incidents" }).click();
   await page.getByRole("link", { name: "The game" }).click();
   await page.getByRole("button", { name: "cache-1" }).click();
   await page.getByText("Rows in memory").waitFor();

@@ -80,7 +80,7 @@ test("each file that is saved of a run opens that run, with what was done to it"
   const opened = await openPage(browser, { url: `${settings.url}#/s/slow-replica` });
   const { page } = opened;
   await page.getByRole("button", { name: "Crash a node" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await page.getByRole("button", { name: /^End it/ }).waitFor();
   await runToTheEnd(opened);
   const hash = await traceHash(opened);
@@ -109,7 +109,7 @@ test("each file that is saved of a run opens that run, with what was done to it"
 test("a run that was touched is there again after another file was opened", long, async () => {
   const opened = await openPage(browser, { url: `${settings.url}#/s/slow-replica` });
   await opened.page.getByRole("button", { name: "Crash a node" }).click();
-  await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await opened.page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await opened.page.getByRole("button", { name: /^End it/ }).waitFor();
   await runToTheEnd(opened);
   const hash = await traceHash(opened);

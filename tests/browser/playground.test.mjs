@@ -36,7 +36,7 @@ const traceHash = (opened) => traceOf(opened.page);
 /** Fills in nothing: the form's defaults are what most people take. */
 async function breakSomething(opened, what) {
   await button(opened, what).click();
-  await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await opened.page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
 }
 
 async function until(what, condition, timeoutMs = 30_000) {
@@ -191,7 +191,7 @@ test("everything is done by keyboard alone", long, async () => {
   await tabTo("Cut the network");
   await keyboard.press("Enter");
   await opened.page.getByRole("dialog").waitFor();
-  await tabTo("Break it");
+  await tabTo("Start the fault");
   await keyboard.press("Enter");
   await opened.page.getByRole("button", { name: "End it" }).waitFor();
   await opened.page.getByRole("slider", { name: "Time" }).focus();

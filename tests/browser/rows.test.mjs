@@ -43,7 +43,7 @@ test("a typed row is lost with its primary, its history says why, and a link kee
   await state(page, "Server 2", 901, "on its way");
   await opened.takeScreenshot("rows-written");
   await page.getByRole("button", { name: "Crash a node" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await page.getByRole("button", { name: "Play", exact: true }).click();
   await state(page, "Server 2", 901, "never arrived");
   await page.getByRole("button", { name: "Pause", exact: true }).click();

@@ -59,7 +59,7 @@ test("a worker is killed, and others get its partitions", long, async () => {
   await until("some seconds have passed", async () => Number.parseFloat(await time.getAttribute("aria-valuetext")) > 5);
   await button(opened, "Other faults").click();
   await button(opened, "Kill a worker").click();
-  await opened.page.getByRole("dialog").getByRole("button", { name: "Break it" }).click();
+  await opened.page.getByRole("dialog").getByRole("button", { name: "Start the fault" }).click();
   await button(opened, "Workers, node 1 down").first().waitFor();
   await opened.page.getByText("has been silent for too long").first().waitFor();
   await opened.page.getByText("from its checkpoint").first().waitFor();

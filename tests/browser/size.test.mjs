@@ -56,7 +56,7 @@ test("a typed migration says how long it needs, and skipping ahead ends it", asy
   const form = page.getByRole("dialog");
   await form.getByLabel("Which statement?").fill("ALTER TABLE orders MODIFY customer DECIMAL(20)");
   await opened.takeScreenshot("statement-form");
-  await button(form, "Break it").click();
+  await button(form, "Start the fault").click();
   await page.getByText(/about .* min to go/).first().waitFor();
   await opened.takeScreenshot("statement-running");
   await button(page, "Skip ahead").click();

@@ -166,7 +166,7 @@ test("on a phone the answers, the picture and the faults are on the first screen
   assert.equal(await page.evaluate(() => scrollY), 0);
   assert.deepEqual(await opened.accessibilityViolations(), []);
   await press(page, "Crash a node");
-  await press(page, "Break it");
+  await press(page, "Start the fault");
   await page.getByRole("button", { name: "Undo", exact: true }).waitFor();
   const tops = await page.locator(".tools > button:visible").evaluateAll((buttons) => buttons.map((button) => button.offsetTop));
   assert.equal(new Set(tops).size, 1, "the tools keep to one row after a fault");

@@ -38,7 +38,7 @@ for (const [name, screen, colorScheme] of views) {
     assert.deepEqual(await choices.allTextContents(), ["Orders", "Stock"]);
     await choices.nth(1).click();
     await opened.takeScreenshot(`two-databases-form-${name}`);
-    await form.getByRole("button", { name: "Break it" }).click();
+    await form.getByRole("button", { name: "Start the fault" }).click();
     const moved = page.getByText(/belongs to shard 2 of/).first();
     await moved.waitFor({ state: "attached" });
     await opened.takeScreenshot(`two-databases-split-${name}`);

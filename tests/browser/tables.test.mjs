@@ -62,7 +62,7 @@ test("a wrong rule is refused, and the search shows the statements that break a 
   await press(page, "Close");
   await page.getByText("Rule broken").first().waitFor({ timeout: 30_000 });
   await opened.takeScreenshot("tables-rule-headline");
-  await page.getByRole("button", { name: "Can it be broken?" }).first().click();
+  await page.getByRole("button", { name: "Break it" }).first().click();
   await press(page, "Try to break it");
   await press(page, "Find the smallest break");
   await shows(page.getByRole("dialog").getByText(/Request B: INSERT INTO tickets/).first(), /1 row written/);

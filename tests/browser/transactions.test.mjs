@@ -61,14 +61,14 @@ test("one press makes requests take from stock, and the search mends their lost 
   await button(page, "Take from stock").click();
   await page.getByRole("region", { name: "The SQL that the steps stand for" }).getByText("UPDATE stock SET v = :stock - 1").waitFor();
   await showFaults(page);
-  await button(page, "Can it be broken?").click();
+  await button(page, "Break it").click();
   for (const promise of [/No acknowledged write is lost/, /At least 95.*succeed$/]) await page.getByRole("checkbox", { name: promise }).uncheck();
   await page.getByRole("checkbox", { name: /serializable/i }).check();
   await button(page, "Try to break it").click();
 
   await page.getByRole("row", { name: /^Without any fault/ }).locator("summary").click({ timeout: 120_000 });
   await page.getByText(/lost update|weak isolation/).first().waitFor();
-  await button(page, "Make it hold").click({ timeout: 120_000 });
+  await button(page.getByRole("dialog"), "Fix it").click({ timeout: 120_000 });
   await page.locator(".repair li", { hasText: "(serializable)" }).first().waitFor({ timeout: 240_000 });
   opened.assertNoProblems();
   await opened.close();

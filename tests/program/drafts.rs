@@ -1,9 +1,9 @@
 //! What is drawn and does not run yet is kept in links, files and interviews.
 
 use crate::command_line::{Scratch, error, faultline, out, refused};
-use faultline_challenge::attempt::design_in;
 use faultline_interview::attempt::Attempt;
 use faultline_interview::question::Question;
+use faultline_judge::rules::design_in;
 use faultline_scenario::draft::{DRAFT_WIRES_MAX, as_on_board};
 use faultline_scenario::{Scenario, parse};
 use faultline_session::Session;

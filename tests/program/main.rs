@@ -3,6 +3,7 @@
 mod architectures;
 mod assistants;
 mod brought;
+mod campaign;
 mod challenges;
 mod checkout;
 mod command_line;

@@ -2,9 +2,9 @@
 
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused, small};
 use faultline_content::presets::PRESETS;
+use faultline_jobs::pool;
 use faultline_scenario::{Scenario, parse};
 use faultline_sweep::plan::{Plan, PlanError, Seeds, Slice};
-use faultline_sweep::pool;
 use faultline_sweep::row::Table;
 use serde_json::{Value, json};
 use std::fs;

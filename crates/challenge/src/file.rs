@@ -1,14 +1,11 @@
 //! A challenge as a data file: `static/challenges/<name>.json`. `docs/authoring/challenges.md` says how to write one.
 
-use super::rules::merged;
-use faultline_quantity::Unit;
-use faultline_report::bound::Bound;
-use faultline_report::expression::Expression;
+use faultline_judge::goal::{Goal, TEXT_CHARS_MAX};
+use faultline_judge::rules::merged;
 use faultline_scenario::ScenarioError;
 use faultline_scenario::file_checker::Checked;
 use faultline_scenario::file_checker::FileChecker;
 use faultline_scenario::parse::read_file;
-use faultline_search::Attack;
 use serde::Deserialize;
 use serde_json::{Map, Value};
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,8 +22,6 @@ const GOALS_MAX: usize = 8;
 const PROOFS_MAX: usize = 20;
 /// Maximum number of paragraphs in a challenge's introduction, and maximum number of hints.
 const TEXTS_MAX: usize = 8;
-/// Maximum length of a paragraph, in characters.
-const TEXT_CHARS_MAX: usize = 600;
 
 /// The scenario fields that a challenge's `world` may set. The rest comes from the player or from `runs`.
 const WORLD: [&str; 7] =
@@ -80,30 +75,6 @@ pub struct Run {
     pub faults: Vec<Value>,
 }
 
-/// A challenge's goal: a bound that every run must meet, or a guarantee that a fault search must not break.
-#[derive(Clone, Debug, PartialEq, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct Goal {
-    /// The goal's identifier, unique in its file. Losing sample designs refer to it.
-    pub name: String,
-    /// The display name of the measured quantity.
-    pub label: String,
-    /// The expression that computes the measured value. `it` is the report of the player's design.
-    #[serde(default)]
-    pub figure: String,
-    /// A fault search that the design must survive, used instead of `figure`.
-    #[serde(default)]
-    pub survives: Option<Attack>,
-    #[serde(default)]
-    pub unit: Unit,
-    #[serde(default)]
-    pub at_most: Option<f64>,
-    #[serde(default)]
-    pub at_least: Option<f64>,
-    /// The message for a missed goal, which explains the effect on the system's users.
-    pub missed: String,
-}
-
 /// A sample design that must win the challenge.
 #[derive(Clone, Debug, PartialEq, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -132,7 +103,8 @@ impl Challenge {
         checker.name("name", &challenge.name)?;
         challenge.check_texts(&checker)?;
         challenge.check_world(&checker)?;
-        challenge.check_goals(&checker)?;
+        checker.count("goals", challenge.goals.len(), 1, GOALS_MAX)?;
+        Goal::check_all(&challenge.goals, &checker)?;
         challenge.check_proofs(&checker)?;
         Ok(challenge)
     }
@@ -150,10 +122,6 @@ impl Challenge {
             single.into_iter().map(|(field, text)| (field.to_string(), text)).collect();
         for (field, list) in [("brief", &self.brief), ("hints", &self.hints)] {
             texts.extend(list.iter().enumerate().map(|(at, text)| (format!("{field}[{at}]"), text)));
-        }
-        for (at, goal) in self.goals.iter().enumerate() {
-            texts.push((format!("goals[{at}].label"), &goal.label));
-            texts.push((format!("goals[{at}].missed"), &goal.missed));
         }
         texts.iter().try_for_each(|(field, text)| checker.prose(field, text, TEXT_CHARS_MAX))
     }
@@ -180,37 +148,6 @@ impl Challenge {
         Ok(())
     }
 
-    fn check_goals(&self, checker: &FileChecker) -> Checked {
-        let goals = &self.goals;
-        checker.count("goals", goals.len(), 1, GOALS_MAX)?;
-        for (at, goal) in goals.iter().enumerate() {
-            checker.name(&format!("goals[{at}].name"), &goal.name)?;
-            if goals[..at].iter().any(|earlier| earlier.name == goal.name) {
-                return checker.wrong(
-                    &format!("goals[{at}].name"),
-                    format!("is `{}` a second time; each goal needs a name of its own", goal.name),
-                );
-            }
-            if goal.survives.is_some() {
-                if goal.at_most.or(goal.at_least).is_some() || !goal.figure.is_empty() {
-                    let problem = "has `survives`; it must then have no `figure`, `at_most` or `at_least`";
-                    return checker.wrong(&format!("goals[{at}]"), problem);
-                }
-                continue;
-            }
-            if goal.figure.is_empty() {
-                return checker.wrong(&format!("goals[{at}]"), "must have either a `figure` or `survives`");
-            }
-            if goal.at_most.is_some() == goal.at_least.is_some() {
-                return checker.wrong(&format!("goals[{at}]"), "must have either `at_most` or `at_least`");
-            }
-            if let Err(error) = Expression::parse(&goal.figure) {
-                return checker.wrong(&format!("goals[{at}].figure"), error.to_string());
-            }
-        }
-        Ok(())
-    }
-
     fn check_proofs(&self, checker: &FileChecker) -> Checked {
         checker.count("wins", self.wins.len(), 2, PROOFS_MAX)?;
         checker.count("loses", self.loses.len(), 1, PROOFS_MAX)?;
@@ -223,17 +160,5 @@ impl Challenge {
             }
         }
         Ok(())
-    }
-}
-
-impl Goal {
-    /// Returns whether a measured value meets the goal. A missing value does not.
-    pub fn is_kept(&self, measured: Option<f64>) -> bool {
-        measured.is_some_and(|measured| self.bounds().all(|bound| bound.is_met_by(measured)))
-    }
-
-    /// Returns the goal's bounds. A validated goal has one bound for a `figure`, and none for `survives`.
-    pub(super) fn bounds(&self) -> impl Iterator<Item = Bound> {
-        self.at_most.map(Bound::AtMost).into_iter().chain(self.at_least.map(Bound::AtLeast))
     }
 }

@@ -1,8 +1,8 @@
 //! Verifies a challenge with its sample designs: some must win, and others must lose by missing the goals
 //! that they name.
 
+use super::attempt::AttemptResult;
 use super::file::Challenge;
-use super::verdict::AttemptResult;
 use serde_json::Value;
 use std::fmt;
 
@@ -65,9 +65,7 @@ impl Challenge {
 
 /// Formats the selected goals with each run's measured value, for error messages.
 fn figures(verdict: &AttemptResult, is_told: fn(bool) -> bool) -> String {
-    let told = verdict.goals.iter().filter(|goal| is_told(goal.is_met)).map(|goal| {
-        let runs: Vec<&str> = goal.runs.iter().map(|run| run.said.as_str()).collect();
-        format!("{} ({}; asked: {})", goal.name, runs.join(", "), goal.asked)
-    });
+    let told = verdict.goals.iter().filter(|goal| is_told(goal.is_met));
+    let told = told.map(|goal| format!("{} ({}; asked: {})", goal.name, goal.found(", "), goal.asked));
     told.collect::<Vec<String>>().join(", ")
 }

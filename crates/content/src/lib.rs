@@ -1,4 +1,4 @@
-//! The bundled content: scenarios, lessons, walkthroughs, labs, plans, challenges, incidents and interview
+//! The bundled content: scenarios, lessons, walkthroughs, labs, plans, levels, challenges, incidents and interview
 //! questions.
 //!
 //! Each kind has a folder in `static/`, whose `index.json` is the only list of its files. The page reads that

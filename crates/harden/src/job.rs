@@ -1,11 +1,9 @@
 //! The simulation jobs that hardening hands out, their results, and the worker that executes them.
 
 use faultline_cluster::causes::{Effect, Reaction, Recovery};
-use faultline_cluster::run::ClusterRun;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_fixes::{Change, is_relevant};
-use faultline_measure::recorder::Counts;
-use faultline_report::promises::PromiseStatus;
+use faultline_judge::margin::Margin;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::fault::FaultSpec;
@@ -15,17 +13,11 @@ use faultline_search::rig::{self, Rig};
 use faultline_search::setup::SearchSetup;
 use faultline_search::{Schedule, SearchRequest};
 use faultline_session::Session;
-use faultline_session::explanation::{Explanation, Names, causes, effect_name, explanations};
+use faultline_session::explanation::{Explanation, causes, effect_name, explanations};
 use faultline_session::frames::figures;
 use faultline_session::link::ShareLink;
 use serde::{Deserialize, Serialize};
 
-/// A run that uses more than this fraction of a promise's limit is a near miss: another seed could violate
-/// the promise.
-const NEAR_MISS_SHARE: f64 = 0.6;
-/// Required margin, in standard deviations, between the mean count of failed or slow requests and a promise's
-/// limit. The margin for a single run is 1.5 times this.
-pub(crate) const DEVIATIONS: f64 = 4.0;
 /// Time allowed for a run's initial leader elections, which do not count as false failovers.
 const START_UP: SimTime = SimTime::from_ms(2_000);
 /// Default time after the last fault ends during which requests can still fail, because of restarts and
@@ -201,52 +193,6 @@ fn open(scenario: Scenario) -> Option<Session> {
     Some(session)
 }
 
-/// Returns a promise's error budget as (bad requests, allowed bad requests), for the request type with the
-/// least headroom. Returns `None` if the promise has no such budget, or no request was bad.
-fn budget(promise: Promise, run: &ClusterRun) -> Option<(f64, f64)> {
-    let recorder = run.drained().recorder();
-    let of_answers = |percent: f64, missed: fn(&Counts) -> u64| {
-        let allowed = |counts: &Counts| (counts.ok + counts.errors()) as f64 * (1.0 - percent / 100.0);
-        recorder.outcomes_by_kind.map(|counts| (missed(&counts) as f64, allowed(&counts)))
-    };
-    let kinds = match promise {
-        Promise::Answered { percent } => of_answers(percent, Counts::errors),
-        Promise::Available { percent } => of_answers(percent, Counts::failures),
-        Promise::P99Below { ms } => [&recorder.reads, &recorder.writes]
-            .map(|kind| (kind.count_above(SimDuration::from_ms_f64(ms)) as f64, kind.count() as f64 / 100.0)),
-        _ => return None,
-    };
-    let excess = |(missed, allowed): &(f64, f64)| missed + DEVIATIONS * missed.sqrt() - allowed;
-    kinds
-        .into_iter()
-        .filter(|(missed, _)| *missed > 0.0)
-        .max_by(|one, other| excess(one).total_cmp(&excess(other)))
-}
-
-/// Whether a run kept a promise so narrowly that another seed could violate it.
-fn is_near_miss(promise: Promise, status: &PromiseStatus, run: &ClusterRun) -> bool {
-    status.verdict() == Verdict::Kept
-        && match (budget(promise, run), promise) {
-            // A single run's count can be far below the mean.
-            (Some((missed, allowed)), _) => {
-                missed > NEAR_MISS_SHARE * allowed || missed + 1.5 * DEVIATIONS * missed.sqrt() > allowed
-            }
-            (None, Promise::BackWithin { ms } | Promise::NeverOlderThan { ms }) => {
-                status.amount > NEAR_MISS_SHARE * ms
-            }
-            // No answer was too slow. It is still a near miss if one took over half the limit, or if there were under
-            // 1,000 requests: p99 then allows fewer than ten slow ones, and another seed can exceed that by chance.
-            (None, Promise::P99Below { ms }) => {
-                let (recorder, close) = (run.drained().recorder(), SimDuration::from_ms_f64(ms / 2.0));
-                let is_close = |kind: &&faultline_measure::latency::Latencies| {
-                    kind.count_above(close) > 0 || (1..1_000).contains(&kind.count())
-                };
-                [&recorder.reads, &recorder.writes].iter().any(is_close)
-            }
-            (None, _) => false,
-        }
-}
-
 fn run_unchanged(search: &SearchRequest, promises: &[Promise]) -> Option<Outcome> {
     let (setup, mut scenario) = (SearchSetup::new(search).ok()?, search.scenario.without_draft());
     scenario.checks.promises = promises.iter().map(Promise::to_string).collect();
@@ -270,8 +216,8 @@ fn trial(search: &SearchRequest, promises: &[Promise], faults: Schedule, is_whol
             SimTime::ZERO + SimDuration::from_ms_f64(lifted_ms + setup.aftermath_ms.unwrap_or(RECOVERY_MS));
         session.run_until(enough.min(session.end()));
         let is_kept = |promise: &Promise| {
-            let status = PromiseStatus::of(*promise, &session.clusters()[0], session.script());
-            status.verdict() == Verdict::Kept && !is_near_miss(*promise, &status, &session.clusters()[0])
+            let margin = Margin::of(*promise, &session);
+            margin.verdict == Verdict::Kept && !margin.is_near_miss
         };
         if promises.iter().all(is_kept) {
             return Some(Outcome::Kept);
@@ -293,21 +239,10 @@ fn explain(
     let mut own = causes(run, &figures(session, run));
     own.retain(|cause| cause.fault.is_some() || faults.is_empty());
     let judged = |promise: &Promise| {
-        let (promise, status) = (*promise, PromiseStatus::of(*promise, run, session.script()));
-        let is_near_miss = is_near_miss(promise, &status, run);
-        Judged {
-            promise,
-            verdict: status.verdict(),
-            is_near_miss,
-            budget: budget(promise, run),
-            is_marginal: false,
-            cures: if status.is_broken || is_near_miss {
-                cures(setup, session, &faults, promise)
-            } else {
-                Vec::new()
-            },
-            said: Names::of(run).put_into(&status.said),
-        }
+        let Margin { verdict, said, is_near_miss, budget } = Margin::of(*promise, session);
+        let needs_fix = verdict == Verdict::Broken || is_near_miss;
+        let cures = if needs_fix { cures(setup, session, &faults, *promise) } else { Vec::new() };
+        Judged { promise: *promise, verdict, is_near_miss, budget, is_marginal: false, cures, said }
     };
     let mut explained = explanations(session, 0);
     explained.retain(|explanation| explanation.began_ns.is_some() || faults.is_empty());

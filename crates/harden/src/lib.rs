@@ -6,18 +6,15 @@
 //! unnecessary fixes (`fix_list`), and confirms the result with a full search.
 //!
 //! Like a search, a hardening runs no simulation itself. It hands out [`Job`]s, which a [`Worker`] on any
-//! thread executes. Results are consumed in job order (`queue`), so the outcome does not depend on the number
+//! thread executes. Results are consumed in job order, so the outcome does not depend on the number
 //! of workers.
 
 pub mod fix_list;
 mod job;
 mod pass;
-mod queue;
 mod repair;
 mod report;
 mod request;
-#[cfg(not(target_arch = "wasm32"))]
-pub mod threads;
 mod words;
 
 pub use faultline_fixes::Change;
@@ -25,10 +22,11 @@ pub use job::{Done, Job, Judged, Price, Spot, Trial, Worker};
 pub use report::{Made, Progress, Repair, Row, Step};
 pub use request::{Request, default_promises};
 
+use faultline_jobs::queue::Queue;
+use faultline_jobs::{JobSource, NewWorker};
 use faultline_scenario::promise::Promise;
 use faultline_search::{Schedule, SearchError};
 use pass::{Obstacle, Scope, Tester};
-use queue::Queue;
 use std::cell::{Ref, RefCell};
 use std::pin::Pin;
 use std::rc::Rc;
@@ -80,28 +78,6 @@ impl Hardening {
         self.tester.queue.counts()
     }
 
-    /// Whether the current phase, finding weak spots or finding fixes, has finished.
-    pub fn is_over(&self) -> bool {
-        self.work.is_none()
-    }
-
-    /// Returns the next job to execute and its ticket. Returns `None` if all jobs have been handed out, or
-    /// the work has finished.
-    pub fn take(&mut self) -> Option<(u32, Job)> {
-        self.tester.queue.take()
-    }
-
-    /// Delivers the result of the job with this ticket. Results of withdrawn jobs are ignored.
-    pub fn hear(&mut self, ticket: u32, done: Done) {
-        self.tester.queue.hear(ticket, done);
-        self.poll_work();
-    }
-
-    /// Requeues all unfinished jobs. Call this after stopping the workers that were executing them.
-    pub fn cancel(&mut self) {
-        self.tester.queue.requeue();
-    }
-
     fn begin(&mut self, work: impl Future<Output = ()> + 'static) {
         self.work = Some(Box::pin(work));
         self.poll_work();
@@ -109,5 +85,35 @@ impl Hardening {
 
     fn poll_work(&mut self) {
         self.work.take_if(|work| work.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_ready());
+    }
+}
+
+/// A hardening is over when its current phase, finding weak spots or finding fixes, has finished.
+impl JobSource for Hardening {
+    type Job = Job;
+    type Done = Done;
+
+    fn take(&mut self) -> Option<(u32, Job)> {
+        self.tester.queue.take().map(|(ticket, task)| (ticket, Job(task)))
+    }
+
+    fn hear(&mut self, ticket: u32, Done(outcome): Done) {
+        self.tester.queue.hear(ticket, outcome);
+        self.poll_work();
+    }
+
+    fn cancel(&mut self) {
+        self.tester.queue.requeue();
+    }
+
+    fn is_over(&self) -> bool {
+        self.work.is_none()
+    }
+
+    fn new_worker(&self) -> NewWorker<Job, Done> {
+        Box::new(|| {
+            let mut worker = Worker::default();
+            Box::new(move |job| worker.work(job.clone()))
+        })
     }
 }

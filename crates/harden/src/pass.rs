@@ -1,14 +1,16 @@
 //! Runs a design under each single fault, and finds for each part the first fault that violates a promise.
 
-use crate::job::{DEVIATIONS, Judged, Outcome, Spot, Task, Trial};
-use crate::queue::{Pending, Queue};
+use crate::job::{Judged, Outcome, Spot, Task, Trial};
 use crate::report::{Progress, Step};
 use crate::request::Request;
 use faultline_engine::random::mix;
+use faultline_jobs::fingerprint;
+use faultline_jobs::queue::{Pending, Queue};
+use faultline_judge::margin::DEVIATIONS;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
-use faultline_search::{Schedule, descent::fingerprint};
+use faultline_search::Schedule;
 use faultline_texts::text;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -55,7 +57,7 @@ impl Scope {
 #[derive(Clone)]
 pub(crate) struct Tester {
     pub request: Rc<Request>,
-    pub queue: Queue,
+    pub queue: Queue<Task, Outcome>,
     pub progress: Rc<RefCell<Progress>>,
 }
 
@@ -81,7 +83,7 @@ impl Tester {
         let (groups, seed) = (self.request.groups(), scenario.seed);
         let plan =
             |group: usize| self.queue.submit(Task::Plan(self.request.search(scenario, groups[group][0])));
-        let mut open: VecDeque<(Target, Pending)> = VecDeque::new();
+        let mut open: VecDeque<(Target, Pending<Task, Outcome>)> = VecDeque::new();
         let mut submit = |target: Target, faults: &Schedule, seed: u64| {
             if !scope.skipped.contains(&target) || target.0 == Spot::Nothing {
                 open.push_back((

@@ -7,6 +7,7 @@ use crate::pass::{Obstacle, Scope, Target, Tester};
 use crate::report::{Repair, Step};
 use crate::request::Request;
 use faultline_fixes::Change;
+use faultline_jobs::JobSource;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;

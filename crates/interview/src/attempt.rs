@@ -15,7 +15,7 @@ use super::data_model::{ModelAnswer, ModelTask};
 use super::phase::Phase;
 use super::question::{Choice, Decision, Question, Twist, first_edition};
 use super::topic_matcher::{TYPED_CHARS_MAX, TopicMatcher};
-use faultline_challenge::rules::merged;
+use faultline_judge::rules::merged;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::draft::as_on_board;
 use faultline_scenario::parse::from_tree;

@@ -5,8 +5,8 @@
 //! event. The question defines all other traffic.
 
 use super::question::{Kept, Question, Requirement, Twist, named_in};
-use faultline_challenge::rules::Rules;
-use faultline_challenge::rules::merged;
+use faultline_judge::rules::Rules;
+use faultline_judge::rules::merged;
 use faultline_report::expression::Expression;
 use faultline_report::sentence::say;
 use faultline_scenario::prices::PROVIDER_CALL;
@@ -99,7 +99,7 @@ impl<'a> Brief<'a> {
 
     /// Builds the scenario for the design editor, where the design may be unfinished.
     pub fn board(&self, drawing: &Value) -> Result<Scenario, ScenarioError> {
-        let scenario = self.with_rules(drawing, |rules, design| rules.scenario(design, 1, &[]))?;
+        let scenario = self.with_rules(drawing, |rules, design| rules.scenario(design, 1, &[], 0))?;
         Ok(Scenario {
             duration_ms: scenario.duration_ms.max(BOARD_MS),
             question: self.question.opening.clone(),
@@ -116,7 +116,7 @@ impl<'a> Brief<'a> {
 
     /// Returns the error of a fault that cannot strike a design, if there is such a fault.
     pub(crate) fn invalid_fault(&self, drawing: &Value) -> Option<ScenarioError> {
-        self.with_rules(drawing, |rules, design| rules.scenario(design, 1, &self.faults)).err()
+        self.with_rules(drawing, |rules, design| rules.scenario(design, 1, &self.faults, 0)).err()
     }
 
     fn with_rules(
@@ -152,8 +152,10 @@ impl<'a> Brief<'a> {
         let rules = Rules { name, title, world: &world, facts: &BTreeMap::new(), passes: passes.as_deref() };
         let mut scenario = make(&rules, &design)?;
         // A fault on a role that the design lacks is not valid, and strikes nothing.
-        let valid =
-            self.faults.iter().filter_map(|one| rules.scenario(&design, 1, std::slice::from_ref(one)).ok());
+        let valid = self
+            .faults
+            .iter()
+            .filter_map(|one| rules.scenario(&design, 1, std::slice::from_ref(one), 0).ok());
         scenario.faults.extend(valid.flat_map(|with_it| with_it.faults));
         Ok(scenario)
     }

@@ -10,7 +10,7 @@ use super::grade::Grade;
 use super::metric::Metric;
 use super::question::Question;
 use super::variants::{Mistake, classic_mistakes, harmless_changes};
-use super::work::Results;
+use faultline_judge::work::Results;
 use faultline_scenario::design::Design;
 use serde::Serialize;
 use serde_json::Value;

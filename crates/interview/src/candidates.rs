@@ -9,8 +9,8 @@ use super::follow_up::follow_ups_on;
 use super::phase::Phase;
 use super::question::{DeepDive, Question};
 use super::topic_matcher::TopicMatcher;
-use super::work::Results;
-use faultline_challenge::rules::merged;
+use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use serde_json::Value;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,7 +5,7 @@ use super::brief::{Brief, with_option};
 use super::exam::Exam;
 use super::grade::{Grade, Point};
 use super::question::{Choice, ChoiceOption};
-use super::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 use faultline_texts::text;
 use serde_json::Value;
 

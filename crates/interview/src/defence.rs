@@ -10,7 +10,7 @@ use super::grade::{Grade, Point};
 use super::phase::Phase;
 use super::question::Question;
 use super::verdict::{Skill, count, not_reached};
-use super::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 use faultline_texts::text;
 
 /// Rates the predictions about `exam`, which has the first design as it was drawn, and the cases.

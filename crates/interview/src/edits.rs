@@ -1,6 +1,6 @@
 //! Small changes to a drawing, which is a design as JSON.
 
-use faultline_challenge::rules::merged;
+use faultline_judge::rules::merged;
 use faultline_scenario::design::Design;
 use faultline_scenario::schema::PartSection;
 use serde_json::{Value, json};

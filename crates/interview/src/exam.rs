@@ -8,9 +8,9 @@ use super::metric::Metric;
 use super::names::Names;
 use super::question::Requirement;
 use super::trial::{blamed_parts, cures};
-use super::work::{Results, Work};
+use faultline_judge::goal::decide;
+use faultline_judge::work::{Results, Work};
 use faultline_quantity::Unit;
-use faultline_report::coverage::why_undecided;
 use faultline_report::expression::Expression;
 use faultline_scenario::Scenario;
 use faultline_scenario::names::CACHE;
@@ -348,7 +348,7 @@ fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
 /// consistency checkers could not judge.
 pub(crate) fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let (grade, feedback) = graded(requirement, facts);
-    match why_undecided(facts, |worst| graded(requirement, worst).0 >= grade) {
+    match decide(facts, |worst| graded(requirement, worst).0 >= grade).1 {
         Some(reason) => (Grade::Wrong, text!("exam.undecided", reason)),
         None => (grade, feedback),
     }

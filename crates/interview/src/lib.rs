@@ -46,4 +46,3 @@ mod trial;
 mod tuning;
 pub mod variants;
 pub mod verdict;
-pub mod work;

@@ -12,7 +12,7 @@ use super::pattern::Pattern;
 use super::repair::Repair;
 use super::trial::Tester;
 use super::tuning::Tuner;
-use super::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 use faultline_scenario::design::Design;
 use faultline_texts::{separator, text};
 use serde_json::Value;

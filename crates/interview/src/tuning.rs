@@ -8,7 +8,7 @@ use super::exam::{Exam, Examined, admitted, is_about_data};
 use super::grade::Grade;
 use super::question::Requirement;
 use super::trial::{Tester, Trial};
-use super::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 use faultline_scenario::design::Design;
 use faultline_session::explanation::Cure;
 use serde_json::Value;

@@ -12,7 +12,7 @@ use super::phase::Phase;
 use super::question::{Decision, Estimate, Question, Requirement, named_in};
 use super::review::Review;
 use super::topic_matcher::TopicMatcher;
-use super::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 use faultline_quantity::Unit;
 use faultline_texts::{separator, text};
 use serde::Serialize;

@@ -68,6 +68,7 @@ const EARLIER: &[(&str, &[&str])] = &[
     ("write-skew-and-deadlock", &["991703f2a7d1d032"]),
     ("two-phase-commit", &["9db69247c33cf3eb", "36a278eb0bb766a0"]),
     ("when-an-entry-is-committed", &["62c206a1666fb0ca", "aa2c2d96160aeac8"]),
+    ("finding-what-breaks-it", &["c5dd9e51d7409700"]),
     ("cdn", &["5625b8c1a6742f28"]),
     ("queues", &["7813edd9b60bbad8"]),
     ("outbox", &["72eaaa819c417469"]),

@@ -9,6 +9,7 @@ pub struct Entry {
     #[serde(alias = "name")]
     file: String,
     pub title: String,
+    #[serde(default)]
     pub about: String,
     #[serde(default)]
     pub minutes: u32,
@@ -19,6 +20,12 @@ pub struct Entry {
     /// The lesson that a lab follows in the chapters.
     #[serde(default)]
     pub after: String,
+    /// The plan of which this one is a shorter or longer form.
+    #[serde(default)]
+    pub form_of: String,
+    /// The addresses of a level's side levels, such as `challenge/old-prices`.
+    #[serde(default)]
+    pub side: Vec<String>,
 }
 
 impl Entry {

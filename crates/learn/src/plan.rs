@@ -1,4 +1,4 @@
-//! Study plans: ordered lists of lessons, exercises, walkthroughs, challenges, interviews and labs, grouped
+//! Study plans: ordered lists of lessons, exercises, walkthroughs, levels, challenges, interviews and labs, grouped
 //! into sections.
 //!
 //! A plan is a JSON file, or the same text packed into a link. It refers to its items by name, so it stays
@@ -110,6 +110,11 @@ pub(crate) fn lab_id(name: &str) -> String {
     format!("lab:{name}")
 }
 
+/// Returns what grades call a level of the campaign.
+pub(crate) fn level_id(name: &str) -> String {
+    format!("level:{name}")
+}
+
 impl Plan {
     /// Creates a plan with one empty section.
     pub fn new(name: &str, title: &str) -> Plan {
@@ -201,6 +206,15 @@ impl Plan {
         self.items().filter_map(|item| item.work.as_lab()).filter(|name| seen.insert(*name)).collect()
     }
 
+    /// Returns the names of the plan's levels of the campaign, without duplicates.
+    pub fn levels(&self) -> Vec<&str> {
+        let mut seen = BTreeSet::new();
+        let named = self
+            .items()
+            .filter_map(|item| if let Work::Level(name) = &item.work { Some(name.as_str()) } else { None });
+        named.filter(|name| seen.insert(*name)).collect()
+    }
+
     /// Returns the plan's graded exercises for the student with this seed.
     pub fn exercises(&self, seed: u64) -> Vec<Assigned> {
         let mut all: Vec<Assigned> = Vec::new();
@@ -245,7 +259,7 @@ impl Plan {
         (1..=count).zip(kinds.into_iter().cycle()).map(draw).collect()
     }
 
-    /// Returns the plan's lesson names, exercise IDs and [`lab_id`]s.
+    /// Returns the plan's lesson names, exercise IDs, [`lab_id`]s and [`level_id`]s.
     pub(crate) fn graded_names(&self) -> BTreeSet<String> {
         let exercises = self.exercises(0).into_iter().map(|assigned| assigned.id);
         self.lessons()
@@ -253,6 +267,7 @@ impl Plan {
             .map(str::to_string)
             .chain(exercises)
             .chain(self.labs().into_iter().map(lab_id))
+            .chain(self.levels().into_iter().map(level_id))
             .collect()
     }
 

@@ -32,13 +32,14 @@ pub const PACKAGE_BYTES_MAX: usize = 100 << 20;
 const TITLE_CHARS_MAX: usize = 200;
 const FIRST_PAGE: &str = "lesson.html";
 /// The folders whose content is listed in an `index.json`. Teachers add and remove files there.
-const LISTING: [&str; 9] = [
+const LISTING: [&str; 10] = [
     "lessons",
     "walkthroughs",
     "labs",
     "plans",
     "scenarios",
     "interviews",
+    "campaign",
     "challenges",
     "incidents",
     "texts",

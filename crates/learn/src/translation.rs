@@ -29,7 +29,7 @@ const OF_FIRST_MINUTE: &str = "static/scenarios/first-minute.json";
 /// For each translatable data file: its path prefix, its translation area, and its human-readable fields.
 /// Names of designs and parts are excluded, because expressions and submissions refer to them. They are translated
 /// where they are shown.
-const FILES: [(&str, &str, &[&str]); 10] = [
+const FILES: [(&str, &str, &[&str]); 11] = [
     (OF_SETTINGS, SETTINGS, &["label", "help", "part"]),
     (OF_GLOSSARY, GLOSSARY, &["term", "means"]),
     ("static/first-minute.json", FIRST_MINUTE, &["say", "press", "meanwhile", "note"]),
@@ -37,6 +37,11 @@ const FILES: [(&str, &str, &[&str]); 10] = [
     ("static/outages.json", SCENARIOS, &["title", "story", "left_out", "task", "fix"]),
     ("static/lessons/index.json", "lessons", &["title", "about", "topic", "chapter"]),
     ("static/labs/index.json", lab::AREA, &["title", "about"]),
+    (
+        "static/campaign/",
+        "campaign",
+        &["title", "about", "chapter", "brief", "label", "missed", "hints", "idea", "trade_off"],
+    ),
     ("static/plans/", "plans", &["title", "about", "heading"]),
     (OF_TOPICS, TOPICS, &["title", "about"]),
     ("static/anomalies.json", "anomalies", &["title", "about"]),
@@ -105,7 +110,7 @@ fn each_text(path: &str, file: &mut Value, visit: &mut dyn FnMut(&'static str, &
             Value::Object(all) => all
                 .iter_mut()
                 .filter(|(field, _)| {
-                    !["clusters", "script", "draft", "value", "set"].contains(&field.as_str())
+                    !["clusters", "script", "draft", "value", "set", "mistakes"].contains(&field.as_str())
                 })
                 .for_each(|(field, value)| {
                     below(value, fields, is_read || fields.contains(&field.as_str()), visit)
@@ -206,7 +211,7 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
     let interface = files.iter().filter_map(|file| file.as_object()).flatten();
     let mut all: Vec<Source> =
         interface.filter_map(|(key, text)| Some(Source::new(INTERFACE, key, text.as_str()?))).collect();
-    let in_folders = ["scenarios", "plans"].into_iter().flat_map(|folder| {
+    let in_folders = ["scenarios", "plans", "campaign"].into_iter().flat_map(|folder| {
         let files = ["index.json".to_string()].into_iter().chain(listed(folder));
         files.map(move |file| format!("static/{folder}/{file}"))
     });

@@ -1,6 +1,6 @@
 //! An incident as a data file: `static/incidents/<name>.json`. `docs/authoring/incidents.md` says how to write one.
 
-use faultline_challenge::rules::merged;
+use faultline_judge::rules::merged;
 use faultline_scenario::fault_model::{FaultModel, Kind};
 use faultline_scenario::file_checker::{Checked, FileChecker};
 use faultline_scenario::parse::{from_tree, read_file};

@@ -11,11 +11,13 @@ use faultline_board::layout::tidy;
 use faultline_cluster::directory::Directory;
 use faultline_engine::SimDuration;
 use faultline_engine::random::mix;
+use faultline_judge::Verdict;
+use faultline_judge::margin::Margin;
 use faultline_report::questions;
 use faultline_scenario::fault::Selector;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::{Scenario, ScenarioError};
-use faultline_search::{self as search, Break, Pass, PromiseStatus, SearchError, SearchRequest};
+use faultline_search::{self as search, Break, Pass, SearchError, SearchRequest};
 use faultline_session::Session;
 use faultline_session::frame::{Evidence, Line, Severity};
 use faultline_session::layout::layout;
@@ -182,11 +184,10 @@ fn run_with_fix(
     let scenario =
         Scenario { clusters: incident.scenario(seed, Some(mend))?.clusters, ..night.scenario().clone() };
     let (monitoring, session) = Monitoring::watch(scenario)?;
-    let standing = PromiseStatus::of(incident.promise, &session.clusters()[0], session.script());
     let usd = |session: &Session| session.clusters()[0].summary(session.now()).cost.usd_per_month;
     Ok(Mended {
         label: mend.label.clone(),
-        holds: standing.is_decided && !standing.is_broken,
+        holds: Margin::of(incident.promise, &session).verdict == Verdict::Kept,
         damage: Damage::of(&monitoring),
         more_usd_per_month: usd(&session) - usd(night),
     })

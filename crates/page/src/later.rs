@@ -85,6 +85,7 @@ const STYLED: &[&str] = &[
     "board",
     "breaking",
     "by_hand",
+    "campaign",
     "finder",
     "guided",
     "interview",

@@ -16,6 +16,7 @@ const PRACTISE: &str = "/practise";
 const ISOLATION: &str = "/isolation";
 const CHALLENGES: &str = "/challenges";
 const CHALLENGE: &str = "/challenge/";
+const CAMPAIGN: &str = "/campaign";
 const OUTAGE: &str = "/outage/";
 const TRAFFIC: &str = "/traffic/";
 
@@ -42,8 +43,10 @@ pub enum Route {
     Anomalies,
     /// `#/challenges`: the list of challenges.
     Challenges,
-    /// `#/challenge/<name>`: one challenge, on the board.
-    Challenge(String),
+    /// `#/campaign`: the campaign's levels.
+    Campaign,
+    /// `#/challenge/<name>` or `#/campaign/<name>`: one challenge or level, on the board.
+    Task(Task, String),
     /// `#/interview/<question>/<step>/<answers>`, with every segment optional. Holds the path after
     /// `interview/`.
     Interview(String),
@@ -63,6 +66,13 @@ pub enum Route {
     Link(String),
 }
 
+/// A kind of task that is solved on the board.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Task {
+    Challenge,
+    Level,
+}
+
 impl Route {
     /// Returns the route of the current URL.
     pub fn current() -> Route {
@@ -71,7 +81,15 @@ impl Route {
 
     /// Returns whether the design edited at this route is saved in browser storage rather than in the URL.
     pub fn keeps_board(&self) -> bool {
-        matches!(self, Route::Build | Route::Challenge(_) | Route::Interview(_))
+        matches!(self, Route::Build | Route::Task(..) | Route::Interview(_))
+    }
+
+    /// Returns whether proposing fixes here would do the user's task for them.
+    pub fn is_graded(&self) -> bool {
+        matches!(
+            self,
+            Route::Interview(_) | Route::Task(..) | Route::Learn(_) | Route::Study(_) | Route::OnCall(_)
+        )
     }
 
     /// Parses a URL fragment, with or without its `#`.
@@ -94,6 +112,11 @@ impl Route {
                     .or(below(LAB))
                     .map(|_| Route::Study(hash.trim_matches('/').to_string()))
             })
+            .or_else(|| {
+                below(CAMPAIGN).map(|name| {
+                    if name.is_empty() { Route::Campaign } else { Route::Task(Task::Level, name) }
+                })
+            })
             .or_else(|| below(ON_CALL).map(Route::OnCall));
         if let Some(route) = with_path {
             return route;
@@ -105,7 +128,7 @@ impl Route {
             return Route::ByHand(link.to_string());
         }
         if let Some(name) = hash.strip_prefix(CHALLENGE) {
-            return Route::Challenge(name.to_string());
+            return Route::Task(Task::Challenge, name.to_string());
         }
         if let Some(name) = hash.strip_prefix(OUTAGE) {
             return Route::Outage(name.to_string());

@@ -73,7 +73,7 @@ pub fn glossary(site: &Site, page: &Page, all: &[Page]) -> Result<Content, Strin
 pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Content, String> {
     let plan =
         Plan::parse(&site.text(&format!("static/plans/{name}.json"))?).map_err(|error| error.to_string())?;
-    let listed = ["lessons", "walkthroughs", "challenges", "interviews", "labs"]
+    let listed = ["lessons", "walkthroughs", "campaign", "challenges", "interviews", "labs"]
         .map(|folder| (folder, site.index(folder)));
     let entry = |work: &Work| {
         let (folder, name) = work.file()?;
@@ -85,6 +85,7 @@ pub fn plan(site: &Site, page: &Page, all: &[Page], name: &str) -> Result<Conten
             Work::Lesson(name) => page.link(all, Subject::Lesson(name.into())),
             Work::Walkthrough(name) => page.link(all, Subject::Walkthrough(name.into())),
             Work::Lab(name) => page.live(&format!("#/lab/{name}")),
+            Work::Level(name) => page.live(&format!("#/campaign/{name}")),
             Work::Challenge(name) => page.live(&format!("#/challenge/{name}")),
             Work::Interview(name) => page.live(&format!("#/interview/{name}")),
             Work::Exercises { kind, .. } => page.live(&format!("#/exercise/{kind}")),

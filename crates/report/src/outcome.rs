@@ -10,13 +10,15 @@
 //! ```
 
 use super::run_report::RunReport;
+use super::verdict::Check;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_session::Session;
 use faultline_session::ending::Remedies;
-use faultline_session::explanation::Cure;
+use faultline_session::explanation::{Cure, Names};
 use faultline_session::frame::{Line, SeriesPoint, Severity};
 use faultline_session::frames::{figures, series};
 use serde::Serialize;
+use serde_json::json;
 use std::collections::BTreeMap;
 
 /// Maximum number of narration sentences in a run's outcome.
@@ -94,6 +96,25 @@ pub fn outcome(scenario: Scenario, seed: Option<u64>) -> Result<String, Scenario
             .collect(),
     };
     Ok(serde_json::to_string(&outcome).expect("it has text keys and plain values only"))
+}
+
+/// Runs a scenario to its end, and returns as JSON only what goals need: the `report` without its causes, and what each of
+/// its checks has `found`, in words. That spares the second runs, which can take longer than the run itself.
+pub fn measurements(scenario: Scenario) -> Result<String, ScenarioError> {
+    let mut session = Session::open(scenario, None, Vec::new(), None)?;
+    session.without_checkpoints();
+    session.run_until(session.end());
+    session.forgo_second_runs();
+    let mut report = RunReport::of(&session, None, None);
+    let found = |check: &Check| {
+        let run = session.clusters().iter().find(|run| run.name() == check.cluster);
+        run.map(|run| Names::of(run).put_into(check.said())).unwrap_or_default()
+    };
+    let found = Vec::from_iter(report.checks.iter().map(found));
+    for cluster in &mut report.clusters {
+        (cluster.explanations, cluster.root_causes) = Default::default();
+    }
+    Ok(json!({"report": report, "found": found}).to_string())
 }
 
 fn story_line(session: &Session, line: &Line) -> StoryLine {

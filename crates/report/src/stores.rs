@@ -23,6 +23,7 @@ pub struct StoreReport {
     #[serde(flatten)]
     ring: Option<RingReport>,
     operations: Vec<OperationReport>,
+    operations_succeeded: usize,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -85,6 +86,7 @@ pub(crate) fn store(run: &ClusterRun, part: usize) -> Option<StoreReport> {
         storage: StorageReport::of_nodes(run, nodes()),
     });
     let operations = run.operations().filter(|operation| operation.part == part);
+    let operations = Vec::from_iter(operations.map(|operation| OperationReport::of(run, operation)));
     Some(StoreReport {
         stale_reads: figures.stale_reads,
         lost_acknowledged_writes: figures.lost_writes,
@@ -92,7 +94,8 @@ pub(crate) fn store(run: &ClusterRun, part: usize) -> Option<StoreReport> {
         replicas_behind: figures.replicas_behind,
         database,
         ring,
-        operations: operations.map(|operation| OperationReport::of(run, operation)).collect(),
+        operations_succeeded: operations.iter().filter(|own| own.state == "succeeded").count(),
+        operations,
     })
 }
 

@@ -85,6 +85,14 @@ impl fmt::Display for Check {
 }
 
 impl Check {
+    /// Returns what a promise's check has found, or why a check is undecided. Empty for a decided limit.
+    pub fn said(&self) -> &str {
+        self.reason
+            .as_deref()
+            .or(self.measurement.as_ref().map(|(_, said)| said.as_str()))
+            .unwrap_or_default()
+    }
+
     fn new(cluster: &ClusterReport, check: &'static str, limit: f64, verdict: Verdict) -> Check {
         Check {
             cluster: cluster.name.clone(),

@@ -63,6 +63,7 @@ pub fn log_syncs() -> Choices {
 pub fn triggers() -> Choices {
     vec![
         (json!("stream"), "stream"),
+        (json!({"every_ms": 5_000}), "job every 5 s"),
         (json!({"every_ms": 30_000}), "job every 30 s"),
         (json!({"every_ms": 300_000}), "job every 5 min"),
     ]

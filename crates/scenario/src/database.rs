@@ -128,7 +128,8 @@ fn versions(design: &Design, scenario: &Scenario) -> Vec<VersionSource> {
 
 /// Returns the database of a design of a valid scenario, if it has tables.
 pub fn of_design(design: &Design, scenario: &Scenario) -> Option<Rc<dyn Database>> {
+    let detail = scenario.workload.sample_rows.map_or(Detail::Run, Detail::AtMost);
     let opened = crate::tables::has_tables(design)
-        .then(|| open_with(design, scenario, Detail::Run).expect("the engine is loaded"));
+        .then(|| open_with(design, scenario, detail).expect("the engine is loaded"));
     opened.map(|own| own.expect("the tables are valid"))
 }

@@ -264,6 +264,10 @@ pub struct WorkloadSection {
     /// steps. If this is set, `reads` is ignored.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub requests: BTreeMap<String, RequestSection>,
+    /// The most rows that a run generates for a table, in place of 20,000. With fewer, the run starts sooner.
+    #[setting(range = 1_000..=20_000)]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sample_rows: Option<u32>,
     /// This share of the multi-step requests uses the same rows, so these requests conflict (contention).
     #[setting(range = SHARE, label = "Requests for the same rows", step = 0.05)]
     #[serde(default)]

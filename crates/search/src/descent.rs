@@ -6,7 +6,7 @@
 
 use super::Schedule;
 use super::plan::in_order;
-use faultline_engine::random::name_hash;
+use faultline_jobs::fingerprint;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use serde::Serialize;
 use std::collections::{BTreeSet, VecDeque};
@@ -59,11 +59,6 @@ impl<T: Serialize> Descent<T> {
         let mut seen = self.tried.clone();
         self.steps.retain(|(_, step)| seen.insert(fingerprint(step)));
     }
-}
-
-/// Returns a hash that identifies an input, to avoid trying it twice.
-pub fn fingerprint(tried: &impl Serialize) -> u64 {
-    name_hash(&serde_json::to_string(tried).expect("it is JSON"))
 }
 
 /// Returns every schedule that is one step smaller: with one fault removed, simplified, or halved in

@@ -29,8 +29,6 @@ pub mod shrink;
 mod single_faults;
 mod state_machine;
 mod survey;
-#[cfg(not(target_arch = "wasm32"))]
-pub mod threads;
 pub mod words;
 
 pub use faultline_report::promises::PromiseStatus;

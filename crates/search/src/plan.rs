@@ -5,7 +5,6 @@
 //! added to the faults that it survived. Later, guesses alternate with mutations of the closest schedules and
 //! with random schedules.
 
-use super::descent::fingerprint;
 use super::guesses::guesses;
 use super::lineage::Lineage;
 use super::random::{drawn, varied};
@@ -13,6 +12,7 @@ use super::rig::{Job, Tried};
 use super::setup::{SearchSetup, end_ms};
 use super::{Schedule, SearchRequest};
 use faultline_engine::{Purpose, Stream};
+use faultline_jobs::fingerprint;
 use std::collections::{BTreeSet, VecDeque};
 
 /// Number of fault schedules at the start of the plan that are all chosen by heuristics instead of at random,

@@ -16,7 +16,6 @@ use faultline_scenario::validate::validate;
 use faultline_session::Session;
 use faultline_session::explanation::{major_causes, part_title};
 use faultline_session::frames::figures;
-use faultline_sweep::path::tree_of;
 use faultline_texts::text;
 use faultline_workload::steps::Act;
 use serde_json::{Value, json};
@@ -36,7 +35,7 @@ pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
     let changes = finished(scenario.clone(), 0)
         .map_or(Vec::new(), |session| cures(setup, &session, faults, setup.promise).concat());
     draw(&mut scenario);
-    let (design, locking) = (Design::of(&scenario.clusters[0]), locking(setup, &tree_of(&scenario)));
+    let (design, locking) = (Design::of(&scenario.clusters[0]), locking(setup, &json!(scenario)));
     let remedy = |change: &Change| {
         let changed = change.applied_to(&design, scenario.workload.timeout_ms)?;
         let scenario = with_design(&scenario, 0, &changed);

@@ -7,11 +7,11 @@
 //! also strike the participants of a planned operation at each of its phases. The pass uses no randomness.
 
 use super::Schedule;
-use super::descent::fingerprint;
 use super::durations;
 use super::setup::{DRIFTS, SearchSetup, fault_between};
 use super::survey::{Duty, Role};
 use faultline_engine::NodeId;
+use faultline_jobs::fingerprint;
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::fault_model::Kind::{self, *};
 use faultline_scenario::kind::Kind as PartKind;

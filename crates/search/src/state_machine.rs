@@ -12,6 +12,7 @@ use super::rig::{Done, Job, Rig, Tried};
 use super::setup::SearchSetup;
 use super::single_faults::{self, Pass, SingleFaults};
 use super::{SCHEDULES_MAX, Schedule, SearchError, SearchRequest};
+use faultline_jobs::{JobSource, NewWorker};
 use faultline_quantity::Unit;
 use faultline_report::coverage::Unjudged;
 use faultline_report::verdict::Verdict;
@@ -108,49 +109,9 @@ impl Search {
         &self.setup
     }
 
-    /// Returns the next job and its ticket, or `None` while results are outstanding or once the search is
-    /// over.
-    pub fn take(&mut self) -> Option<(u32, Job)> {
-        let wanted = self.wanted();
-        let slot = self.round.iter_mut().take(wanted).find(|slot| !slot.is_taken)?;
-        slot.is_taken = true;
-        Some((slot.ticket, slot.job.clone()))
-    }
-
-    /// Accepts a job's result. Results of discarded jobs are ignored.
-    pub fn hear(&mut self, ticket: u32, done: Done) {
-        if let Some(slot) = self.round.iter_mut().find(|slot| slot.ticket == ticket) {
-            slot.done = Some(done);
-        }
-        while let Some(Slot { job, done: Some(done), .. }) =
-            self.round.pop_front_if(|slot| slot.done.is_some())
-        {
-            match (job, done) {
-                (Job::Try { faults, .. }, Done::Tried(tried)) => self.count(faults, *tried),
-                (_, Done::Shown(mut shown)) => {
-                    shown.is_smallest = matches!(self.phase, Phase::Showing { is_smallest: true });
-                    self.phase = Phase::Broken(shown);
-                }
-                _ => {}
-            }
-            if self.round.is_empty() {
-                self.next_round();
-            }
-        }
-    }
-
-    /// Requeues the unfinished jobs after their workers were stopped.
-    pub fn cancel(&mut self) {
-        self.round.iter_mut().for_each(|slot| slot.is_taken = slot.done.is_some());
-    }
-
     /// Raises the limit on schedules. The search continues as if it had had the higher limit from the start.
     pub fn allow_more(&mut self, schedules: u32) {
         self.request.schedules = self.request.schedules.saturating_add(schedules).min(SCHEDULES_MAX);
-    }
-
-    pub fn is_over(&self) -> bool {
-        self.wanted() == 0
     }
 
     /// Returns the number of fault schedules tried so far.
@@ -328,6 +289,57 @@ fn smaller(setup: &SearchSetup, faults: &Schedule) -> Vec<Schedule> {
     let mut steps = smaller_schedules(faults, setup.model.shortest_ms);
     steps.retain(|step| !step.is_empty() && setup.can_run(step));
     steps
+}
+
+impl JobSource for Search {
+    type Job = Job;
+    type Done = Done;
+
+    fn take(&mut self) -> Option<(u32, Job)> {
+        let wanted = self.wanted();
+        let slot = self.round.iter_mut().take(wanted).find(|slot| !slot.is_taken)?;
+        slot.is_taken = true;
+        Some((slot.ticket, slot.job.clone()))
+    }
+
+    fn hear(&mut self, ticket: u32, done: Done) {
+        if let Some(slot) = self.round.iter_mut().find(|slot| slot.ticket == ticket) {
+            slot.done = Some(done);
+        }
+        while let Some(Slot { job, done: Some(done), .. }) =
+            self.round.pop_front_if(|slot| slot.done.is_some())
+        {
+            match (job, done) {
+                (Job::Try { faults, .. }, Done::Tried(tried)) => self.count(faults, *tried),
+                (_, Done::Shown(mut shown)) => {
+                    shown.is_smallest = matches!(self.phase, Phase::Showing { is_smallest: true });
+                    self.phase = Phase::Broken(shown);
+                }
+                _ => {}
+            }
+            if self.round.is_empty() {
+                self.next_round();
+            }
+        }
+    }
+
+    fn cancel(&mut self) {
+        self.round.iter_mut().for_each(|slot| slot.is_taken = slot.done.is_some());
+    }
+
+    fn is_over(&self) -> bool {
+        self.wanted() == 0
+    }
+
+    fn new_worker(&self) -> NewWorker<Job, Done> {
+        let request = self.request.clone();
+        Box::new(move || {
+            let (request, mut rig) = (request.clone(), None);
+            Box::new(move |job| {
+                rig.get_or_insert_with(|| Rig::new(&request).expect("the search has checked it")).work(job)
+            })
+        })
+    }
 }
 
 /// A fault search that runs its own jobs, one at a time.

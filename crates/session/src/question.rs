@@ -29,9 +29,8 @@ pub enum Question {
     Work { quest: String, job: String },
     /// Generates a variant of an on-call incident from the incident file's text and a seed.
     OnCall { incident: String, seed: u32 },
-    /// Judges a design against a challenge, each given as a file's text. Reports
-    /// [progress](Answer::Attempted) after every run.
-    Attempt { challenge: String, design: String },
+    /// Runs a scenario, which is JSON, to its end. The reply is its `report::outcome::measurements` instead of an [`Answer`].
+    Measure { scenario: String },
     /// Runs a serialized `learn::grades::job::Job` for the teacher's page. The reply is the job's `Done`
     /// instead of an [`Answer`].
     Teach(Vec<u8>),
@@ -59,12 +58,6 @@ pub enum Answer {
     OnCall(Vec<u8>),
     /// The progress of a search for a smaller run.
     Shrinking(Shrinking),
-    /// The number of a challenge's runs that have finished. After the last run, `verdict` has the verdict as
-    /// JSON, or an error.
-    Attempted {
-        runs: u32,
-        verdict: Option<Result<String, String>>,
-    },
     /// The result of playing a script, as a serialized `by_hand::playback::Playback`.
     Played(Vec<u8>),
 }

@@ -260,6 +260,11 @@ impl Session {
         self.checkpoint_every = SimDuration::MAX;
     }
 
+    /// Makes a finished run's report cheaper for callers that read none of its explanations, which become less exact.
+    pub fn forgo_second_runs(&mut self) {
+        self.state.clusters.iter_mut().for_each(ClusterRun::forgo_second_runs);
+    }
+
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }

@@ -25,6 +25,8 @@ pub const STUDENT: &str = "faultline-student";
 pub const STUDENT_ID: &str = "faultline-student-id";
 /// A challenge that was won.
 pub const CHALLENGE: &str = "faultline-challenge-";
+/// The most stars with which a level of the campaign was won.
+pub const LEVEL: &str = "faultline-level-";
 pub const INTERVIEW: &str = "faultline-interview-";
 /// The time spent in the current phase of an interview.
 pub const CLOCK: &str = "faultline-clock-";
@@ -37,6 +39,9 @@ pub const OUTAGE: &str = "faultline-outage-";
 /// The design on the board.
 pub const BOARD: &str = "faultline-board";
 pub const CHALLENGE_BOARD: &str = "faultline-board-challenge-";
+pub const LEVEL_BOARD: &str = "faultline-board-level-";
+/// The scenario with which a level was last won. The next level begins with its design.
+pub const LEVEL_WIN: &str = "faultline-board-won-";
 /// One of *My designs*. The time of saving follows, in ms.
 pub const DESIGN: &str = "faultline-board-design-";
 /// Text that was typed and not yet submitted, by field.
@@ -65,7 +70,7 @@ const fn plain(key: &'static str, rule: Rule, has_work: fn(&Value) -> bool) -> K
 }
 
 /// The first kind whose prefix matches applies, so longer prefixes come first.
-static KINDS: [Kind; 19] = [
+static KINDS: [Kind; 20] = [
     json(LESSON, LESSON_RULE, has_rows),
     json(PLAN, Rule::Plan(&PLAN_RULE), has_rows),
     json(DRAFT_PLAN, Rule::Both(|_| 1), |_| true),
@@ -82,6 +87,7 @@ static KINDS: [Kind; 19] = [
     json(BOARD, Rule::Both(|scenario| has_parts(scenario).into()), has_parts),
     json(TYPED, LATEST_ROWS, |_| false),
     json(OTHER_VERSION, LATEST, |_| true),
+    json(LEVEL, Rule::Greater, |_| true),
     plain(CHALLENGE, LATEST, |_| true),
     plain(SOLVED_INCIDENT, LATEST, |_| true),
     plain(WALKTHROUGH, LATEST, |_| true),

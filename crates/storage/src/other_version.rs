@@ -36,7 +36,10 @@ impl OtherVersion {
             text!("progress.other.plan", name)
         } else if let Some(name) = after(keys::INTERVIEW) {
             text!("progress.other.interview", name)
-        } else if let Some(name) = [keys::CHALLENGE_BOARD, keys::OUTAGE].into_iter().find_map(after) {
+        } else if let Some(name) = [keys::CHALLENGE_BOARD, keys::LEVEL_BOARD, keys::LEVEL_WIN, keys::OUTAGE]
+            .into_iter()
+            .find_map(after)
+        {
             text!("progress.other.design", name)
         } else {
             let name =

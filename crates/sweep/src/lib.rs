@@ -1,9 +1,9 @@
 //! Many runs of one scenario: parameter sweeps, and the search for the cheapest adequate configuration.
 //!
 //! [`plan`] enumerates a sweep's runs, varying values at [`path`]s in the scenario. [`row`] turns each run
-//! into a table row, and [`pool`] runs them in parallel and delivers the results in order.
+//! into a table row.
 //!
-//! [`right_size`] searches a [`space`] of configurations for the cheapest one that meets a [`target`], and
+//! [`right_size`] searches a [`space`] of configurations for the cheapest one that meets a [target](faultline_judge::sizing), and
 //! finds the Pareto [`frontier`] on the way. [`ahead`] adds speculative runs for spare cores.
 
 pub mod ahead;
@@ -11,8 +11,6 @@ pub mod frontier;
 pub mod limits;
 pub mod path;
 pub mod plan;
-pub mod pool;
 pub mod right_size;
 pub mod row;
 pub mod space;
-pub mod target;

@@ -29,8 +29,8 @@
 
 use super::frontier::{figures_of, frontier};
 use super::space::{Candidate, Configuration, Space};
-use super::target::{Miss, Target};
 use faultline_engine::order::{key_of, places_by};
+use faultline_judge::sizing::{Miss, Target};
 use faultline_measure::load::Spare;
 use faultline_scenario::Scenario;
 use faultline_session::measured::{Measured, MeasuredViews};

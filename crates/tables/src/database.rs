@@ -51,6 +51,8 @@ pub enum Detail {
     Least,
     #[default]
     Run,
+    /// As in a run, but at most this many in a table.
+    AtMost(u32),
     /// Up to ten times as many as in a run, but only in the tables that the requests need.
     Most,
 }

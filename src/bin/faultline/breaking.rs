@@ -6,6 +6,7 @@ use super::journal::Journal;
 use super::right_size::cluster_of;
 use super::{exit_code, jobs_parser, output};
 use clap::{Args, value_parser};
+use faultline_jobs::pool::in_order;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
@@ -15,9 +16,7 @@ use faultline_search::remedies::{Weighed, remedies, worth_a_second};
 use faultline_search::rig::{Done, Job, Rig};
 use faultline_search::{
     Break, Finding, Pass, SCHEDULES, SCHEDULES_MAX, Search, SearchError, SearchRequest, likely_promise,
-    threads,
 };
-use faultline_sweep::pool::in_order;
 use serde_json::json;
 use std::fmt::Write;
 use std::fs;
@@ -120,7 +119,7 @@ pub fn run(options: &BreakOptions) -> Result<ExitCode, CommandError> {
     let (mut findings, mut weighed) = (Vec::new(), Vec::new());
     for mut search in searches {
         journal.begin(search.quest());
-        threads::finish(&mut search, jobs, &mut journal);
+        faultline_jobs::finish_with(&mut search, jobs, &mut journal);
         journal.end();
         let finding = search.finding();
         if let Some(broken) = finding.broken.as_ref().filter(|_| options.remedies) {

@@ -4,11 +4,13 @@
 use super::error::CommandError;
 use super::input;
 use super::output::Answers;
-use super::{ChallengeCommand, UNUSABLE, VIOLATED, print};
-use faultline_challenge::attempt::design_in;
+use super::{ChallengeCommand, UNKNOWN, UNUSABLE, VIOLATED, print};
+use faultline_challenge::attempt::AttemptResult;
 use faultline_challenge::bundled::{self, Bundled, CHALLENGES};
 use faultline_challenge::file::Challenge;
-use faultline_challenge::verdict::{AttemptResult, Judged, asked};
+use faultline_judge::Verdict;
+use faultline_judge::goal::Judged;
+use faultline_judge::rules::design_in;
 use faultline_scenario::ScenarioError;
 use faultline_scenario::error::UnknownName;
 use serde_json::{Value, json};
@@ -65,7 +67,7 @@ fn shown(challenge: &Challenge) -> String {
     let mut text =
         format!("{}\n\n{}\n\nGoals, in each of three runs:\n", challenge.title, challenge.brief.join("\n\n"));
     for goal in &challenge.goals {
-        let _ = writeln!(text, "  {}: {}", goal.label, asked(goal));
+        let _ = writeln!(text, "  {}: {}", goal.label, goal.asked());
     }
     let design = json!({"design": challenge.start});
     let _ = write!(
@@ -82,11 +84,27 @@ fn attempt(name: &str, file: &Path, json: bool) -> Result<ExitCode, CommandError
     let verdict = challenge.judge(&design).map_err(|error| unusable(file, error))?;
     let text = if json { format!("{:#}\n", json!(verdict)) } else { format_result(&challenge, &verdict) };
     print(&text)?;
-    Ok(if verdict.is_won { ExitCode::SUCCESS } else { ExitCode::from(VIOLATED) })
+    Ok(exit_code(verdict.verdict))
+}
+
+pub fn exit_code(verdict: Verdict) -> ExitCode {
+    match verdict {
+        Verdict::Kept => ExitCode::SUCCESS,
+        Verdict::Broken => ExitCode::from(VIOLATED),
+        Verdict::Undecided => ExitCode::from(UNKNOWN),
+    }
+}
+
+pub fn outcome_word(verdict: Verdict) -> &'static str {
+    match verdict {
+        Verdict::Kept => "won",
+        Verdict::Broken => "not yet",
+        Verdict::Undecided => "undecided",
+    }
 }
 
 fn format_result(challenge: &Challenge, verdict: &AttemptResult) -> String {
-    let mut text = format!("{}: {}\n\n", challenge.title, if verdict.is_won { "won" } else { "not yet" });
+    let mut text = format!("{}: {}\n\n", challenge.title, outcome_word(verdict.verdict));
     for goal in &verdict.goals {
         text.push_str(&format_goal(goal));
     }
@@ -96,11 +114,15 @@ fn format_result(challenge: &Challenge, verdict: &AttemptResult) -> String {
     text
 }
 
-fn format_goal(goal: &Judged) -> String {
-    let mark = if goal.is_met { "kept  " } else { "missed" };
-    let runs: Vec<&str> = goal.runs.iter().map(|run| run.said.as_str()).collect();
-    let mut text = format!("{mark}  {}: {}. Asked: {}.\n", goal.label, runs.join(", "), goal.asked);
-    if let Some(missed) = &goal.missed {
+pub fn format_goal(goal: &Judged) -> String {
+    let mark = match goal.verdict {
+        Verdict::Kept => "kept  ",
+        Verdict::Broken => "missed",
+        Verdict::Undecided => "?     ",
+    };
+    let asked = if goal.asked.is_empty() { String::new() } else { format!(" Asked: {}.", goal.asked) };
+    let mut text = format!("{mark}  {}: {}.{asked}\n", goal.label, goal.found(", "));
+    if let Some(missed) = goal.missed.as_ref().filter(|missed| !missed.is_empty()) {
         let _ = writeln!(text, "        {missed}");
     }
     text

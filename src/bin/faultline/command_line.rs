@@ -20,6 +20,7 @@ mod breaking;
 mod harden;
 mod lab;
 
+mod campaign;
 mod challenge;
 mod check;
 mod error;
@@ -173,6 +174,9 @@ enum Command {
     /// Incidents: a design fails, and the fault is hidden.
     #[command(subcommand)]
     OnCall(on_call::OnCallCommand),
+    /// The campaign: levels in which one design grows.
+    #[command(subcommand)]
+    Campaign(campaign::CampaignCommand),
     /// Challenges: small designs that fail, to be fixed by drawing.
     #[command(subcommand)]
     Challenge(ChallengeCommand),
@@ -226,7 +230,7 @@ enum ChallengeCommand {
         #[arg(long)]
         json: bool,
     },
-    /// Judges your design by three runs. Exit code 0: won, 1: not yet, 2: the design cannot be run.
+    /// Judges your design by three runs. Exit code 0: won, 1: not yet, 2: the design cannot be run, 3: undecided.
     Try {
         #[arg(value_name = "NAME|FILE")]
         name: String,
@@ -599,6 +603,7 @@ pub fn main() -> ExitCode {
         Command::Grade(options) => grade::grade(&options),
         Command::OnCall(command) => on_call::run(&command),
         Command::Interview(command) => interview::run(&command),
+        Command::Campaign(command) => campaign::run(&command),
         Command::Challenge(command) => challenge::run(&command),
     };
     result.unwrap_or_else(|error| {

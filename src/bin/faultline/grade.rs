@@ -6,7 +6,9 @@ use super::sweep::jobs;
 use super::{UNKNOWN, VIOLATED, jobs_parser, output};
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
+use faultline_campaign::level::is_level;
 use faultline_file_kind::{Kind, Opened, Other, recognise};
+use faultline_jobs::pool::in_order;
 use faultline_lab::{Lab, Report};
 use faultline_learn::grades::book::{Book, Student};
 use faultline_learn::grades::catalog::{Catalog, Source};
@@ -20,7 +22,6 @@ use faultline_learn::lesson::LESSON_BYTES_MAX;
 use faultline_learn::plan::submission::is_submission;
 use faultline_markup::{Align, columns};
 use faultline_report::csv::Style;
-use faultline_sweep::pool::in_order;
 use serde_json::{Value, json};
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
@@ -157,8 +158,10 @@ fn lessons(named: &[PathBuf], graded: &[PathBuf]) -> Result<Vec<Source>, Command
     let mut files = Vec::new();
     for path in named {
         if path.is_dir() {
-            let is_lesson =
-                |file: &PathBuf| read(file).is_ok_and(|opened| opened.text.trim_start().starts_with("+++"));
+            let is_lesson = |file: &PathBuf| {
+                read(file)
+                    .is_ok_and(|opened| opened.text.trim_start().starts_with("+++") || is_level(&opened.text))
+            };
             for file in files_in(path, 0)?.into_iter().filter(is_lesson) {
                 check_not_among(&file, graded)?;
                 files.push(file);
@@ -193,6 +196,8 @@ fn source(path: &Path, graded: &[PathBuf]) -> Result<Source, CommandError> {
     let text = input::text_up_to(path, LESSON_BYTES_MAX)?;
     let lesson = if is_lab(&text) {
         super::lab::read(path, &[]).map(|_| None)?
+    } else if is_level(&text) {
+        super::campaign::parsed(path, &text).map(|_| None)?
     } else {
         Some(super::pack::parsed(path, &text)?)
     };

@@ -5,7 +5,8 @@ use super::error::CommandError;
 use super::right_size::cluster_of;
 use super::{exit_code, input, jobs_parser, output};
 use clap::Args;
-use faultline_harden::{Hardening, Repair, Request, Row, Spot, Trial, default_promises, threads};
+use faultline_harden::{Hardening, Repair, Request, Row, Spot, Trial, default_promises};
+use faultline_jobs::JobSource;
 use faultline_markup::{Align, columns};
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
@@ -71,10 +72,10 @@ pub fn run(options: &HardenOptions) -> Result<ExitCode, CommandError> {
             eprintln!("{doing}");
         }
     };
-    threads::finish(&mut hardening, jobs, &mut follow);
+    faultline_jobs::finish_with(&mut hardening, jobs, &mut follow);
     if !options.no_fixes {
         hardening.make_it_hold(Vec::new());
-        threads::finish(&mut hardening, jobs, &mut follow);
+        faultline_jobs::finish_with(&mut hardening, jobs, &mut follow);
     }
     if options.json {
         output::print_json(&as_json(&hardening))?

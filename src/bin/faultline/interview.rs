@@ -17,7 +17,7 @@ use faultline_interview::export::markdown;
 use faultline_interview::question::{Question, is_guided};
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::verdict::Assessment;
-use faultline_interview::work::Results;
+use faultline_judge::work::Results;
 use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;

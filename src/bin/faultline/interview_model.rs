@@ -6,7 +6,7 @@ use super::{input, interview_try, print, questions};
 use clap::Args;
 use faultline_interview::data_model::{ModelAnswer, ModelReview, ModelTask, stores_in};
 use faultline_interview::grade::Grade;
-use faultline_interview::work::Results;
+use faultline_judge::work::Results;
 use faultline_scenario::error::UnknownName;
 use serde_json::json;
 use std::fmt::Write;

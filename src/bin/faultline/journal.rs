@@ -5,9 +5,9 @@
 
 use super::error::CommandError;
 use super::sweep::progress;
-use faultline_search::descent::fingerprint;
+use faultline_jobs::Follower;
+use faultline_jobs::fingerprint;
 use faultline_search::rig::{Done, Job, Tried};
-use faultline_search::threads::Follower;
 use faultline_search::{Pass, Search, SearchRequest};
 use faultline_session::behaviour::BEHAVIOUR;
 use indicatif::ProgressBar;
@@ -75,7 +75,7 @@ impl Journal {
     }
 }
 
-impl Follower for Journal {
+impl Follower<Search> for Journal {
     fn knows(&mut self, job: &Job) -> Option<Done> {
         let tried = self.known.get(&fingerprint(&(self.quest, job)))?;
         // A run that broke the promise is always repeated, so that no reported break relies on the file

@@ -2,7 +2,8 @@
 
 use super::error::CommandError;
 use super::site::Files;
-use super::{input, lab, pack, plan};
+use super::{campaign, input, lab, pack, plan};
+use faultline_campaign::level::is_level;
 use faultline_learn::files::name_of;
 use faultline_learn::lab::is_lab;
 use faultline_learn::lesson::LESSON_BYTES_MAX;
@@ -13,8 +14,13 @@ use serde_json::{Value, json};
 use std::path::{Path, PathBuf};
 
 /// Names that the page's addresses use for something else.
-const RESERVED: [&str; 4] =
-    ["lessons/glossary.md", "lessons/index.md", "lessons/for-teachers.md", "plans/new.json"];
+const RESERVED: [&str; 5] = [
+    "lessons/glossary.md",
+    "lessons/index.md",
+    "lessons/for-teachers.md",
+    "plans/new.json",
+    "campaign/index.json",
+];
 
 /// Returns the files to add to `site`, and its changed indexes. A file replaces the site's own of the same name.
 pub fn files(folder: &Path, site: &Files) -> Result<Files, CommandError> {
@@ -22,7 +28,7 @@ pub fn files(folder: &Path, site: &Files) -> Result<Files, CommandError> {
     let mut paths: Vec<PathBuf> =
         listed.map_err(|error| CommandError::Unreadable { path: folder.to_owned(), error })?;
     paths.sort();
-    let (mut added, mut plans) = (Files::new(), Vec::new());
+    let (mut added, mut plans, mut levels) = (Files::new(), Vec::new(), Vec::new());
     for path in &paths {
         let file = path.file_name().unwrap_or_default().to_string_lossy().to_lowercase();
         let is_content = file.ends_with(".json") || file.ends_with(".md") && file != "readme.md";
@@ -30,7 +36,12 @@ pub fn files(folder: &Path, site: &Files) -> Result<Files, CommandError> {
             continue;
         }
         let (text, own) = (input::text_up_to(path, LESSON_BYTES_MAX)?, format!("{}.md", name_of(&file)));
-        let (kind, entry, text) = if file.ends_with(".json") {
+        let (kind, entry, text) = if is_level(&text) {
+            let stage = campaign::read(path)?;
+            let (file, title) = (format!("{}.json", stage.level().name), &stage.level().title);
+            levels.push((stage.index(), json!({"file": file, "title": title})));
+            ("campaign", json!({"file": file}), text)
+        } else if file.ends_with(".json") {
             // A scenario comes with the lesson that names it.
             if !text.contains("faultline_plan") {
                 continue;
@@ -61,9 +72,14 @@ pub fn files(folder: &Path, site: &Files) -> Result<Files, CommandError> {
                 path.display()
             )));
         }
-        list(&mut added, site, kind, entry)?;
+        if kind != "campaign" {
+            list(&mut added, site, kind, entry)?;
+        }
         eprintln!("added static/{name}");
     }
+    // The index has to list a level after the one that it follows.
+    levels.sort_by_key(|(index, _)| *index);
+    levels.into_iter().try_for_each(|(_, entry)| list(&mut added, site, "campaign", entry))?;
     for (path, plan) in &plans {
         if let Some((_, file)) =
             scorm::item_files(plan).find(|(_, file)| !added.contains_key(file) && !site.contains_key(file))

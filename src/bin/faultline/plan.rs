@@ -1,4 +1,4 @@
-//! `faultline plan`: ordered lists of lessons, exercises, walkthroughs, challenges, interviews and labs.
+//! `faultline plan`: ordered lists of lessons, exercises, walkthroughs, levels, challenges, interviews and labs.
 
 use super::error::CommandError;
 use super::listing::ListOptions;
@@ -126,11 +126,11 @@ pub fn read(path: &Path) -> Result<Plan, CommandError> {
     }
 }
 
-/// Looks for a teacher's own lesson or lab beside the plan's file, or in a neighbouring folder, as on a site.
+/// Looks for a teacher's own lesson, lab or level beside the plan's file, or in a neighbouring folder, as on a site.
 fn near(plan: &Path, folder: &str, name: &str) -> Option<PathBuf> {
-    let places =
-        [format!("{name}.md"), format!("../{folder}/{name}.md")].map(|file| plan.with_file_name(file));
-    places.into_iter().find(|place| plan.is_file() && place.is_file())
+    let file = format!("{name}.{}", if folder == "campaign" { "json" } else { "md" });
+    let places = [format!("../{folder}/{file}"), file].map(|file| plan.with_file_name(file));
+    places.into_iter().rfind(|place| plan.is_file() && place.is_file())
 }
 
 fn lesson_near(plan: &Path, name: &str) -> Result<Option<(PathBuf, String, Lesson)>, CommandError> {
@@ -190,6 +190,10 @@ fn describe(item: &Item, plan: &Path) -> Result<(String, u32), CommandError> {
         Work::Lab(name) => {
             let (_, lab) = super::lab::read(&near(plan, "labs", name).unwrap_or(name.into()), &[])?;
             return Ok((format!("lab: {}", printable(&lab.title)), item.minutes(Some(lab.minutes))));
+        }
+        Work::Level(name) => {
+            let stage = super::campaign::read(&near(plan, "campaign", name).unwrap_or(name.into()))?;
+            return Ok((format!("level: {}", printable(&stage.level().title)), item.minutes(None)));
         }
         Work::Challenge(name) => {
             return listed("challenge", name, CHALLENGES.iter().map(|one| one.name).collect());

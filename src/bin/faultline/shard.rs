@@ -3,10 +3,10 @@
 use super::error::CommandError;
 use super::{input, output};
 use clap::Args;
+use faultline_jobs::pool::in_order;
 use faultline_markup::{Align, columns};
 use faultline_sharding::summary::{Row, Section, headings};
 use faultline_sharding::{Advice, Choice, DEFAULT_SHARDS, Error, LOG_BYTES_MAX, Problem, advise, markup};
-use faultline_sweep::pool::in_order;
 use std::fmt::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;

@@ -7,10 +7,10 @@
 use super::error::CommandError;
 use super::input;
 use super::{SweepOptions, output, print, terminal};
+use faultline_jobs::pool;
 use faultline_session::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
 use faultline_sweep::limits::WAITING_PER_JOB_MAX;
 use faultline_sweep::plan::{Plan, Slice};
-use faultline_sweep::pool;
 use faultline_sweep::row::Table;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use serde_json::{Value, json};

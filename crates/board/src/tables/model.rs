@@ -151,8 +151,11 @@ impl DesignModel {
         let filled = Vec::from_iter(
             stores.iter().map(|own| own.source.clone()).filter(|own| !own.tables.trim().is_empty()),
         );
+        let sample =
+            scenario["workload"]["sample_rows"].as_u64().map(|rows| rows.clamp(1_000, 20_000) as u32);
+        let detail = sample.map_or(Detail::Run, Detail::AtMost);
         let tables = (!filled.is_empty())
-            .then(|| open(&Source { stores: filled, detail: Detail::Run, ..Source::default() }))
+            .then(|| open(&Source { stores: filled, detail, ..Source::default() }))
             .transpose();
         let tables = tables
             .map_err(|error| (if let Place::Tables(part) = error.place { part } else { 0 }, error.into()));

@@ -1,11 +1,10 @@
 //! Challenges: each is won by its intended idea and by other valid designs, and lost without them or by
 //! loopholes. A player's file cannot change the world.
 
-use faultline_challenge::attempt::design_in;
 use faultline_challenge::bundled::{self, CHALLENGES};
 use faultline_challenge::file::Challenge;
-use faultline_challenge::rules::is_fact;
-use faultline_challenge::verdict::AttemptResult;
+use faultline_judge::rules::design_in;
+use faultline_judge::rules::is_fact;
 use faultline_scenario::Scenario;
 use faultline_scenario::json_schema::json_schema;
 use serde_json::{Value, json};
@@ -280,23 +279,6 @@ fn an_empty_board_can_be_judged_and_has_nothing_to_measure() {
     assert!(!verdict.is_won);
     assert_eq!(verdict.idea, None, "the idea is told to those who found it");
     assert_eq!(verdict.goals[0].runs[0].said, "nothing to measure");
-}
-
-#[test]
-fn a_goal_that_is_just_missed_does_not_read_as_if_it_were_kept() {
-    let challenge = challenge("one-is-too-small");
-    let report = |ok: u64| {
-        json!({"clusters": [{
-            "operations": {"ok": ok, "invoked": 100_000}, "latency_ms": {"read": {"p99": 5.0}},
-            "cost": {"usd_per_month": 500.01},
-        }]})
-    };
-    let verdict = AttemptResult::of(&challenge, &[report(98_999), report(99_000), report(99_900)], &[])
-        .expect("it has all figures");
-    let said: Vec<&str> = verdict.goals[0].runs.iter().map(|run| run.said.as_str()).collect();
-    assert_eq!(said, ["a little less than 99 %", "99 %", "99.9 %"]);
-    assert_eq!(verdict.goals[2].runs[0].said, "a little more than $500");
-    assert_eq!(verdict.missed().collect::<Vec<&str>>(), ["answers", "budget"]);
 }
 
 #[test]

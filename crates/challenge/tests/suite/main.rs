@@ -1,4 +1,3 @@
 //! The tests of this crate, in one binary.
 
 mod challenges;
-mod outages;

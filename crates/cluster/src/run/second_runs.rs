@@ -173,6 +173,11 @@ impl SecondRun {
 }
 
 impl ClusterRun {
+    /// Frees the snapshots, so that the faults so far are blamed without second runs.
+    pub fn forgo_second_runs(&mut self) {
+        self.second_runs.snapshots.clear();
+    }
+
     /// Notes that a fault is about to begin, and takes a snapshot for the second runs that leave it out.
     pub(super) fn prepare_second_runs(&mut self, fault: &FaultSpec) {
         if self.diagnostics.is_tracing && !self.has_script {

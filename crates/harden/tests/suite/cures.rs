@@ -277,7 +277,7 @@ fn a_counterexample_that_does_not_recur_adds_no_fix() {
     let mut hardening = crate::table(request(&design("people>app app>cache"), &[NO_LOSS], "one-crash"), 2);
     let harmless = json!([{"at_ms": 2_000, "for_ms": 500, "do": {"kill": {"nodes": {"parts": ["app"]}}}}]);
     hardening.make_it_hold(vec![(NO_LOSS.parse().unwrap(), serde_json::from_value(harmless).unwrap())]);
-    faultline_harden::threads::finish(&mut hardening, 2, |_| {});
+    faultline_jobs::finish(&mut hardening, 2);
     assert_eq!(fixes(&hardening, 0), [(Fix::Persistence, "cache".to_string())]);
     assert_eq!(hardening.progress().repairs[0].verdict, Some(Verdict::Kept));
 }

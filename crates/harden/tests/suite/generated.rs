@@ -8,7 +8,7 @@ use faultline_harden::{Request, Spot};
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;
 use faultline_scenario::idle::without_idle;
-use faultline_search::{Search, SearchRequest, judge, threads};
+use faultline_search::{Search, SearchRequest, judge};
 use faultline_test_runs::sketches::sketch;
 use serde_json::{Value, json};
 
@@ -65,7 +65,7 @@ fn failure(request: Request) -> Option<String> {
         let fixed = Scenario { seed, ..asked.scenario_with(&changes) };
         let mut search =
             Search::new(SearchRequest { shrinks: false, ..asked.search(&fixed, promise) }).unwrap();
-        threads::finish(&mut search, cores(), &mut ());
+        faultline_jobs::finish(&mut search, cores());
         assert!(
             search.finding().verdict <= best,
             "it held, but seed {seed} breaks it: {}",

@@ -6,7 +6,7 @@ mod generated;
 mod known_results;
 mod weak_spots;
 
-use faultline_harden::{Hardening, Request, threads};
+use faultline_harden::{Hardening, Request};
 use faultline_scenario::fault_model::FaultModel;
 use faultline_test_runs::scenario;
 use faultline_test_runs::sketches::drawn;
@@ -32,13 +32,13 @@ fn request(file: &Value, promises: &[&str], model: &str) -> Request {
 
 fn table(request: Request, threads: usize) -> Hardening {
     let mut hardening = Hardening::new(request).unwrap();
-    threads::finish(&mut hardening, threads, |_| {});
+    faultline_jobs::finish(&mut hardening, threads);
     hardening
 }
 
 fn hardened(request: Request, threads: usize) -> Hardening {
     let mut hardening = table(request, threads);
     hardening.make_it_hold(Vec::new());
-    threads::finish(&mut hardening, threads, |_| {});
+    faultline_jobs::finish(&mut hardening, threads);
     hardening
 }

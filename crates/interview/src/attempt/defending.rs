@@ -6,7 +6,7 @@ use crate::durations::{Durations, with_durations};
 use crate::phase::Phase;
 use crate::question::{DeepDive, Question};
 use crate::review::Review;
-use crate::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use std::collections::BTreeSet;

@@ -5,8 +5,8 @@ use crate::data_model::{ModelAnswer, ModelReview, STATEMENTS_CHARS_MAX, TABLES_C
 use crate::phase::Phase;
 use crate::question::{Choice, ChoiceOption, DeepDive, DiveOption, Question};
 use crate::verdict::{Skill, not_reached};
-use crate::work::{Results, Work};
-use faultline_search::descent::fingerprint;
+use faultline_jobs::fingerprint;
+use faultline_judge::work::{Results, Work};
 use faultline_texts::text;
 
 /// A change to the candidate's data model.

@@ -2,7 +2,7 @@
 
 use super::Checker;
 use crate::data_model::{ModelReview, ModelTask};
-use crate::work::Results;
+use faultline_judge::work::Results;
 
 const REQUESTS_MAX: usize = 6;
 const SAMPLES_MAX: usize = 12;

@@ -5,8 +5,8 @@ use crate::brief::Brief;
 use crate::exam::Exam;
 use crate::grade::Grade;
 use crate::question::{Case, DiveOption, Question, Requirement};
-use crate::work::Results;
-use faultline_challenge::rules::merged;
+use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use faultline_report::sentence::say;
 
 const DIVES_MAX: usize = 5;

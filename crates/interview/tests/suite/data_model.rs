@@ -10,7 +10,7 @@ use faultline_interview::grade::Grade;
 use faultline_interview::phase::Phase;
 use faultline_interview::question::Question;
 use faultline_interview::verdict::Assessment;
-use faultline_interview::work::Results;
+use faultline_judge::work::Results;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -2,7 +2,6 @@
 
 use super::interview::text;
 use super::model::all;
-use faultline_challenge::rules::merged;
 use faultline_interview::attempt::{Attempt, DiveMove};
 use faultline_interview::deep_dive::DiveProgress;
 use faultline_interview::defence::own_assessment;
@@ -13,7 +12,8 @@ use faultline_interview::grade::Grade;
 use faultline_interview::phase::Phase;
 use faultline_interview::question::{ChoiceOption, Question};
 use faultline_interview::verdict::Assessment;
-use faultline_interview::work::Results;
+use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use serde_json::json;
 
 fn file(name: &str) -> Question {

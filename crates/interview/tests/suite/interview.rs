@@ -1,7 +1,6 @@
 //! Interviews: every question tells three candidates apart, and a judgement is about the candidate's own design.
 
 use faultline_challenge::bundled;
-use faultline_challenge::rules::merged;
 use faultline_interview::attempt::{Attempt, SECONDS};
 use faultline_interview::brief::Brief;
 use faultline_interview::candidates::Candidate;
@@ -14,7 +13,8 @@ use faultline_interview::phase::Phase;
 use faultline_interview::question::{Level, Question, Requirement};
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::verdict::{Assessment, estimated, gives_away};
-use faultline_interview::work::Results;
+use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use faultline_learn::lessons;
 use faultline_quantity::typed::{Field, Reading};
 use faultline_session::link::ShareLink;

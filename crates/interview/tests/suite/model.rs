@@ -1,7 +1,6 @@
 //! The API and the data model, editions of questions, and the first designs that candidates draw.
 
 use faultline_board::{Drawing, Kind};
-use faultline_challenge::rules::merged;
 use faultline_interview::attempt::Attempt;
 use faultline_interview::brief::{Brief, with_option};
 use faultline_interview::candidates::Candidate;
@@ -11,7 +10,8 @@ use faultline_interview::grade::{Grade, Point};
 use faultline_interview::phase::Phase;
 use faultline_interview::question::{Question, former_file};
 use faultline_interview::verdict::Assessment;
-use faultline_interview::work::Results;
+use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use serde_json::{Value, json};
 
 use super::interview::{question, text};

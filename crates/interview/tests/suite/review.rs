@@ -3,7 +3,6 @@
 use super::interview::question;
 use super::model::all;
 use super::verdicts::with_only;
-use faultline_challenge::rules::merged;
 use faultline_interview::brief::Brief;
 use faultline_interview::comparison::Comparison;
 use faultline_interview::durations::Durations;
@@ -13,7 +12,8 @@ use faultline_interview::pattern::Pattern;
 use faultline_interview::question::{Question, Requirement};
 use faultline_interview::review::Review;
 use faultline_interview::variants::classic_mistakes;
-use faultline_interview::work::Results;
+use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use faultline_scenario::design::Design;
 use serde_json::{Value, json};
 

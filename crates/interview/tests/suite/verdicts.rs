@@ -2,7 +2,6 @@
 
 use super::interview::question;
 use super::model::all;
-use faultline_challenge::rules::merged;
 use faultline_interview::alternatives::{alternatives, conclusion};
 use faultline_interview::attempt::Attempt;
 use faultline_interview::brief::Brief;
@@ -16,7 +15,8 @@ use faultline_interview::question::Question;
 use faultline_interview::topic_matcher::TopicMatcher;
 use faultline_interview::variants::{classic_mistakes, harmless_changes};
 use faultline_interview::verdict::Assessment;
-use faultline_interview::work::{Results, Work};
+use faultline_judge::rules::merged;
+use faultline_judge::work::{Results, Work};
 use faultline_learn::lesson::Lesson;
 use faultline_learn::walkthrough::steps;
 use faultline_learn::walkthroughs::WALKTHROUGHS;
@@ -160,7 +160,7 @@ fn findings_come_one_by_one_and_the_long_run_starts_first() {
     let question = with_only("notifications", &["kept", "answered", "budget"]);
     let (brief, mut results) = (Brief::new(&question, None), Results::default());
     let progress = |results: &Results| Progress::of(&brief, &question.candidates.strong, results).unwrap();
-    let Work::Run(run) = progress(&results).pending.remove(0) else { panic!("a search comes first") };
+    let Work::Run(run, _) = progress(&results).pending.remove(0) else { panic!("a search comes first") };
     results.settle(|results| results.report(&run).map(drop));
     assert_eq!((progress(&results).examined.len(), progress(&results).pending.len()), (2, 1));
 }

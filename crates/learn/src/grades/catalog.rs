@@ -11,12 +11,15 @@ use crate::lesson::Lesson;
 use crate::lessons::LESSONS;
 use crate::mistake::Mistake;
 use crate::plan::Plan;
+use faultline_campaign::level::{Level, is_level};
+use faultline_campaign::stage::Stage;
 use faultline_content::presets::{self, PRESETS};
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::error::UnknownName;
 use faultline_scenario::{self as scenario, Scenario};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 
 /// A lesson's file, with the scenarios that were found for it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -56,6 +59,8 @@ pub struct Catalog {
     plans: Vec<(String, Plan)>,
     /// The teacher's labs, and the site's.
     labs: Vec<Source>,
+    /// The teacher's levels of the campaign, or the site's.
+    levels: Vec<Source>,
 }
 
 /// A grade, with the lesson file that produced it.
@@ -74,6 +79,8 @@ impl Catalog {
         let plans = sources.iter().filter_map(plan).collect();
         let (labs, sources): (Vec<Source>, Vec<Source>) =
             sources.into_iter().partition(|source| is_lab(&source.text));
+        let (levels, sources): (Vec<Source>, Vec<Source>) =
+            sources.into_iter().partition(|source| is_level(&source.text));
         let read = |source: Source| Lesson::parse(&source.text).ok().map(|lesson| (source, lesson));
         let mut versions: Vec<(Source, Lesson)> = sources.into_iter().filter_map(read).collect();
         for bundled in LESSONS {
@@ -84,7 +91,21 @@ impl Catalog {
                 versions.push((source.clone(), lesson));
             }
         }
-        Catalog { versions, plans, labs }
+        Catalog { versions, plans, labs, levels }
+    }
+
+    /// Returns a level with those before it. The error is a note for the teacher.
+    pub(super) fn stage(&self, name: &str) -> Result<Stage, String> {
+        let level = |name: &str| {
+            let text =
+                self.levels.iter().find(|source| source.name == name).map(|source| source.text.as_str());
+            // The page has read the site's levels.
+            #[cfg(not(target_arch = "wasm32"))]
+            let text = text.or(faultline_campaign::bundled::text(name));
+            let text = text.ok_or_else(|| format!("its level `{name}` is not known"))?;
+            Level::parse(text).map(Rc::new).map_err(|error| format!("level {name}: {error}"))
+        };
+        Stage::of(level(name)?, level, |error| format!("level {name}: {error}"))
     }
 
     /// Returns a lab. Of the teacher's versions, it is the first that has steps for the most of a student's programs.

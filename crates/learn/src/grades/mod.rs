@@ -17,6 +17,7 @@ pub mod catalog;
 mod folding;
 pub mod job;
 mod labs;
+mod levels;
 pub mod notes;
 mod plan_sheet;
 pub mod sheet;

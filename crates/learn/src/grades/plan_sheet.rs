@@ -1,16 +1,16 @@
-//! Grades the submission of a whole plan. Its lessons, labs and exercises become the parts of one sheet.
+//! Grades the submission of a whole plan. Its lessons, labs, levels and exercises become the parts of one sheet.
 
 use super::catalog::Catalog;
 use super::folding::{Outline, in_plan};
-use super::labs;
 use super::notes::Note;
 use super::sheet::{Fingerprints, Remarks, Sheet};
+use super::{labs, levels};
 use crate::grading::{Given, Part, PartKind, Refusal};
 use crate::hand_in::{HandIn, STUDENT_CHARS_MAX, printable, seed_of};
 use crate::lab::Programs;
 use crate::plan::Work;
 use crate::plan::submission::Submission;
-use crate::plan::{Assigned, Plan, lab_id};
+use crate::plan::{Assigned, Plan, lab_id, level_id};
 use faultline_exercise::{Answers, Field};
 
 /// Maximum number of characters of an exercise answer that a grade sheet quotes.
@@ -67,6 +67,11 @@ pub(super) fn grade(file: &str, submission: &Submission, catalog: &Catalog) -> S
             );
         }
     }
+    for name in plan.levels() {
+        if sheet.is_graded() {
+            levels::add(&mut sheet, name, submission.levels.get(name), catalog);
+        }
+    }
     if sheet.is_graded() {
         let assigned = plan.exercises(submission.seed);
         for one in &assigned {
@@ -110,6 +115,7 @@ fn outline(plan: &Plan, assigned: &[Assigned]) -> Outline {
             let is_new = |id: &String| outline.sections.iter().all(|(_, names)| !names.contains(id));
             match &item.work {
                 Work::Lab(name) => names.extend(Some(lab_id(name)).filter(is_new)),
+                Work::Level(name) => names.extend(Some(level_id(name)).filter(is_new)),
                 Work::Lesson(name) if !outline.lessons.iter().any(|known| known == name) => {
                     outline.lessons.push(name.to_string());
                     names.push(name.to_string());

@@ -32,6 +32,8 @@ pub enum Work {
     /// An ungraded mock exam with this many exercises of the plan's kinds. Results are shown only at the end.
     MockExam(u32),
     Walkthrough(String),
+    /// A level of the campaign.
+    Level(String),
     Challenge(String),
     Interview(String),
     Lab(String),
@@ -44,7 +46,7 @@ impl Item {
         self.minutes.or(listed).unwrap_or(match &self.work {
             Work::Exercises { kind, count, .. } => Kind::find(kind).map_or(0, |kind| kind.minutes * count),
             Work::MockExam(count) => 4 * count,
-            Work::Lesson(_) => 10,
+            Work::Lesson(_) | Work::Level(_) => 10,
             Work::Walkthrough(_) | Work::Challenge(_) => 15,
             Work::Interview(_) | Work::Lab(_) => 45,
         })
@@ -69,6 +71,7 @@ impl Work {
             Work::Lesson(_) => text!("plan.lesson").to_string(),
             Work::Exercises { count, .. } | Work::MockExam(count) => text!("plan.exercises", count),
             Work::Walkthrough(_) => text!("plan.walkthrough").to_string(),
+            Work::Level(_) => text!("plan.level").to_string(),
             Work::Challenge(_) => text!("plan.challenge").to_string(),
             Work::Interview(_) => text!("plan.interview").to_string(),
             Work::Lab(_) => text!("plan.lab").to_string(),
@@ -80,6 +83,7 @@ impl Work {
         match self {
             Work::Lesson(name) => Some(("lessons", name)),
             Work::Walkthrough(name) => Some(("walkthroughs", name)),
+            Work::Level(name) => Some(("campaign", name)),
             Work::Challenge(name) => Some(("challenges", name)),
             Work::Interview(name) => Some(("interviews", name)),
             Work::Lab(name) => Some(("labs", name)),
@@ -104,6 +108,8 @@ struct Fields {
     #[serde(skip_serializing_if = "Option::is_none")]
     walkthrough: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
+    campaign: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
     challenge: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     interview: Option<String>,
@@ -124,6 +130,7 @@ impl TryFrom<Fields> for Item {
             count,
             mock_exam,
             walkthrough,
+            campaign,
             challenge,
             interview,
             lab,
@@ -151,13 +158,14 @@ impl TryFrom<Fields> for Item {
             exercise.map(|kind| Work::Exercises { kind, level, count }),
             mock_exam.map(Work::MockExam),
             walkthrough.map(Work::Walkthrough),
+            campaign.map(Work::Level),
             challenge.map(Work::Challenge),
             interview.map(Work::Interview),
             lab.map(Work::Lab),
         ];
         let mut named = named.into_iter().flatten();
         let (Some(work), None) = (named.next(), named.next()) else {
-            return Err("an item has exactly one of `lesson`, `exercise`, `mock_exam`, `walkthrough`, `challenge`, `interview` and `lab`".to_string());
+            return Err("an item has exactly one of `lesson`, `exercise`, `mock_exam`, `walkthrough`, `campaign`, `challenge`, `interview` and `lab`".to_string());
         };
         match work.file() {
             Some((_, name)) if !is_name(name) => Err(format!(
@@ -178,6 +186,7 @@ impl From<Item> for Fields {
             }
             Work::MockExam(count) => fields.mock_exam = Some(count),
             Work::Walkthrough(name) => fields.walkthrough = Some(name),
+            Work::Level(name) => fields.campaign = Some(name),
             Work::Challenge(name) => fields.challenge = Some(name),
             Work::Interview(name) => fields.interview = Some(name),
             Work::Lab(name) => fields.lab = Some(name),

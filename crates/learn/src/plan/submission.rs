@@ -2,7 +2,7 @@
 //! to the exercises.
 //!
 //! The file contains no grades. Grading replays the lessons' runs, regenerates the exercises from the
-//! student's seed, and checks the programs of labs.
+//! student's seed, checks the programs of labs, and runs the designs of levels.
 
 use super::Plan;
 use crate::checksum;
@@ -43,6 +43,9 @@ pub struct Submission {
     /// The student's programs, keyed by lab name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub labs: BTreeMap<String, Programs>,
+    /// The design with which the student won each level of the campaign, as JSON text, keyed by level name.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub levels: BTreeMap<String, String>,
 }
 
 /// Returns whether a text looks like a plan submission, even a damaged one.
@@ -63,6 +66,7 @@ impl Submission {
             exercises: BTreeMap::new(),
             lessons: BTreeMap::new(),
             labs: BTreeMap::new(),
+            levels: BTreeMap::new(),
         }
     }
 

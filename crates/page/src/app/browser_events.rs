@@ -2,13 +2,13 @@
 
 use super::{App, Deferred, Message, Page};
 use crate::board::{self, Boards};
-use crate::challenge;
 use crate::gallery;
 use crate::playground::Section;
-use crate::route::Route;
+use crate::route::{Route, Task};
 use crate::site;
 use crate::teach::folders::dropped;
 use crate::theme::Theme;
+use crate::{campaign, challenge};
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
 use gloo::events::{EventListener, EventListenerOptions};
@@ -124,7 +124,7 @@ impl App {
         self.panel = None;
         self.notice = None;
         self.is_drawing = false;
-        self.challenge = None;
+        self.task = None;
         self.is_interviewed = false;
         self.boards = Boards::default();
         self.redrawn_at = None;
@@ -150,7 +150,8 @@ impl App {
             Route::Build => Section::Build,
             Route::Practise
             | Route::Challenges
-            | Route::Challenge(_)
+            | Route::Campaign
+            | Route::Task(..)
             | Route::OnCall(_)
             | Route::Walkthrough(_)
             | Route::Interview(_) => Section::Practise,
@@ -217,19 +218,28 @@ impl App {
                 self.show_page(Page::Challenges);
                 gallery::set_title(text!("gallery.challenges"));
             }
-            Route::Challenge(name) => {
+            Route::Campaign => {
+                self.show_page(Page::Campaign);
+                gallery::set_title(text!("campaign.title"));
+            }
+            Route::Task(task, name) => {
                 self.page = Page::Playground;
                 self.opening = Some(text!("app.opening", scenario = name.replace('-', " ")));
                 self.player.run = None;
                 let send = self.send.clone();
                 yew::platform::spawn_local(async move {
-                    match challenge::load_challenges().await {
-                        Ok(begin) => begin(name, send),
-                        Err(_) => send.emit(Message::NotOpened(
-                            Route::Challenge(name),
-                            text!("page.part-failed").to_string(),
-                        )),
-                    }
+                    let begin = match task {
+                        Task::Challenge => challenge::load_challenges().await,
+                        Task::Level => campaign::load_levels().await,
+                    };
+                    let opened = match begin {
+                        Ok(begin) => begin(name.clone()).await,
+                        Err(_) => Err(text!("page.part-failed").to_string()),
+                    };
+                    send.emit(match opened {
+                        Ok(scenario) => Message::OpenTask(Route::Task(task, name), scenario),
+                        Err(why) => Message::NotOpened(Route::Task(task, name), why),
+                    });
                 });
             }
             Route::Start => {
@@ -278,23 +288,25 @@ impl App {
         true
     }
 
-    pub(super) fn open_challenge(&mut self, name: String, scenario: String) -> bool {
+    pub(super) fn open_task(&mut self, route: Route, scenario: String) -> bool {
         // The user may have navigated away meanwhile.
-        if Route::current() != Route::Challenge(name.clone()) {
-            return false;
-        }
-        self.challenge = Some(name.into());
+        let (true, Route::Task(task, name)) = (Route::current() == route, route) else { return false };
+        self.task = Some((task, name.into()));
         self.send_to_worker(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true })
     }
 
-    /// Handles a run that failed to open: shows the error above the list of scenarios or challenges.
+    /// Handles a run that failed to open: shows the error above the list of scenarios, challenges or levels.
     pub(super) fn not_opened(&mut self, route: &Route, why: String) -> bool {
         // The user may have navigated away meanwhile.
         if Route::current() != *route {
             return false;
         }
         self.opening = None;
-        self.show_page(if matches!(route, Route::Challenge(_)) { Page::Challenges } else { Page::Gallery });
+        self.show_page(match route {
+            Route::Task(Task::Challenge, _) => Page::Challenges,
+            Route::Task(Task::Level, _) => Page::Campaign,
+            _ => Page::Gallery,
+        });
         self.refuse(why)
     }
 

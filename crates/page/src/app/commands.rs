@@ -163,7 +163,7 @@ impl App {
         self.forget_refusal();
         // A board does not show zones, so switch to the zone lanes, unless the user is editing.
         let is_at_work = self.shows_palette || self.boards.sought.is_some() || self.running.has_draft();
-        if fault.names_places() && !is_at_work && !self.is_interviewed && self.challenge.is_none() {
+        if fault.names_places() && !is_at_work && !self.is_interviewed && self.task.is_none() {
             self.boards = Boards::one(None, None);
         }
         self.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));

@@ -3,6 +3,7 @@
 //! The history is in the tab's session storage. Each board has its own entry, and all other runs share one.
 
 use super::App;
+use crate::route::Task;
 use crate::route::{self, Route};
 use crate::site::session_storage;
 use faultline_session::protocol::{Resumption, Steps, ToWorker};
@@ -22,7 +23,8 @@ pub struct Stored {
 fn key_of(route: &Route) -> String {
     let board = match route {
         Route::Build => "board",
-        Route::Challenge(name) => name,
+        Route::Task(Task::Challenge, name) => name,
+        Route::Task(Task::Level, name) => &format!("level-{name}"),
         Route::Interview(_) => "interview",
         _ => "run",
     };

@@ -25,7 +25,7 @@ use super::faults::Kind;
 use super::focus::FocusKeeper;
 use super::player::Player;
 use super::playground::{Question, Section};
-use super::route::{self, Route};
+use super::route::{self, Route, Task};
 use super::running::Running;
 use super::shared::Shared;
 use super::sizing::{Act, AnySizing};
@@ -42,6 +42,7 @@ use faultline_workload::recorded::KeyParts;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use std::cell::RefCell;
+use std::pin::Pin;
 use std::rc::Rc;
 use web_sys::{File, KeyboardEvent};
 use yew::prelude::*;
@@ -72,11 +73,8 @@ pub enum Message {
     /// Reloads the page in the language with this tag.
     ChooseLanguage(String),
 
-    /// A challenge's starting scenario has loaded.
-    OpenChallenge {
-        name: String,
-        scenario: String,
-    },
+    /// The scenario (JSON) of the challenge or level at this route has loaded.
+    OpenTask(Route, String),
     /// Continues the interview beside a design editor that holds this scenario (JSON).
     OpenInterviewBoard(String),
     /// Forwards a message to the simulation worker.
@@ -191,6 +189,9 @@ pub enum Message {
     DismissNotice,
 }
 
+/// Loads the challenge or level of this name, and returns its scenario (JSON) as the user left it, or as it begins.
+pub type Begin = fn(String) -> Pin<Box<dyn Future<Output = Result<String, String>>>>;
+
 /// A file of recorded traffic that the user opened.
 pub struct Replay {
     pub file_name: String,
@@ -241,6 +242,8 @@ pub enum Popup {
     Languages,
     /// The dialog that searches for faults that break a design.
     Breaking,
+    /// The same dialog, which goes on to the fixes.
+    Fixing,
     /// A summary of how many recorded requests were imported and skipped.
     Recorded {
         taken: u64,
@@ -293,6 +296,7 @@ pub enum Page {
     Study,
     Walkthrough,
     Challenges,
+    Campaign,
     Practise,
     ByHand,
     Anomalies,
@@ -390,8 +394,8 @@ pub struct App {
     walkthrough: AttrValue,
     /// The share link open on the page for sending single requests, and a count of visits to that page.
     by_hand: (AttrValue, u32),
-    /// Name of the challenge being played.
-    challenge: Option<AttrValue>,
+    /// The challenge or level being played, with its name.
+    task: Option<(Task, AttrValue)>,
     popup: Option<(Popup, Anchor)>,
     /// The worker's latest encoded [`Answer`](faultline_session::question::Answer), which a lazily loaded
     /// dialog decodes.
@@ -473,7 +477,7 @@ impl Component for App {
             study: Default::default(),
             walkthrough: AttrValue::default(),
             by_hand: Default::default(),
-            challenge: None,
+            task: None,
             popup: None,
             worker_answer: None,
             trace: None,
@@ -511,7 +515,7 @@ impl Component for App {
             Message::ChooseLanguage(tag) => self.leave_for(Deferred::Speak(tag)),
             Message::SystemThemeChanged => self.follow_system_theme(),
 
-            Message::OpenChallenge { name, scenario } => self.open_challenge(name, scenario),
+            Message::OpenTask(route, scenario) => self.open_task(route, scenario),
             Message::OpenInterviewBoard(scenario) => self.open_interview_board(scenario),
             Message::Send(request) => self.send_to_worker(request),
             Message::Query(request) => {

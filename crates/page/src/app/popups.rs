@@ -125,9 +125,10 @@ impl App {
                 let (title, here, term) = (title.clone(), here.clone(), term.clone());
                 later!(finder, Explained { title, here, term, anchor, send })
             }
-            Popup::Breaking => {
-                let cluster = self.boards.open.unwrap_or(0);
-                later!(breaking, BreakPanel { running: self.running.clone(), layout, cluster, send })
+            Popup::Breaking | Popup::Fixing => {
+                let (cluster, fixes) =
+                    (self.boards.open.unwrap_or(0), matches!(self.popup, Some((Popup::Fixing, _))));
+                later!(breaking, BreakPanel { running: self.running.clone(), layout, cluster, fixes, send })
             }
             Popup::Traffic => later!(panels, TrafficForm { key_parts: self.key_parts, anchor, send }),
             Popup::Files => later!(panels, FileMenu { counts_views, anchor, send }),

@@ -2,6 +2,7 @@
 
 use super::{App, Message};
 use crate::board::{BoardCommand, BoardEditors, Boards};
+use crate::campaign::LevelPanel;
 use crate::challenge::ChallengePanel;
 use crate::faults::{FaultList, Palette};
 use crate::icon::icon;
@@ -11,7 +12,7 @@ use crate::playground::{
     Announcer, ClusterPanel, EndingPanel, InspectorPanel, LatestEvent, Questions, Story, TimeChart,
     TimeTools, Timeline, ToTry, Tools, Transport, ViolationButton, last_begun, reached,
 };
-use crate::route::Route;
+use crate::route::{Route, Task};
 use crate::rows::{RowsPanel, Use};
 use crate::run::Run;
 use crate::view::{draw, draw_keyed};
@@ -38,6 +39,9 @@ impl App {
         let (chosen, is_open) = self.question;
         html! {
             <>
+                if let Some((Task::Level, name)) = &self.task {
+                    { later!(campaign, LevelPanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
+                }
                 { draw(Questions {
                     layout: run.layout.clone(), hues: run.hues.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
                     before_change: self.before_change.0.clone(), is_over: run.moment.is_finished, chosen, is_open, shown: self.shown, shown_beside: self.shown_beside(run), is_outdated: self.running.has_draft() && !self.running.rest_runs, send: self.send.clone(),
@@ -183,11 +187,11 @@ impl App {
             <aside class="rail" aria-label={text!("app.rail")}>
                 <div id="board-message"></div>
                 <div id="board-side"></div>
-                if let Some(name) = &self.challenge {
+                if let Some((Task::Challenge, name)) = &self.task {
                     { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
                 } else if self.is_interviewed {
                     { self.interview() }
-                } else if outage::is_name(&run.layout.scenario_name) {
+                } else if self.task.is_none() && outage::is_name(&run.layout.scenario_name) {
                     { later!(board, OutagePanel {
                         name: run.layout.scenario_name.clone(), question: about, running: self.running.clone(), send: self.send.clone(),
                     }) }

@@ -2,6 +2,7 @@
 
 use super::{App, Message, Page};
 use crate::by_hand::{AnomaliesPage, ByHandPage};
+use crate::campaign::CampaignMap;
 use crate::challenge::ChallengeList;
 use crate::first::FirstPage;
 use crate::gallery::Gallery;
@@ -41,6 +42,7 @@ impl App {
                     (Page::Walkthrough, _) => later!(learn, WalkthroughPage { path: self.walkthrough.clone() }),
                     (Page::ByHand, _) => later!(by_hand, ByHandPage { link: self.by_hand.0.clone(), visit: self.by_hand.1 }),
                     (Page::Anomalies, _) => later!(by_hand, AnomaliesPage {}),
+                    (Page::Campaign, _) => later!(gallery, CampaignMap {}),
                     (Page::Challenges, _) => later!(board, ChallengeList {}),
                     (Page::Playground, Some(run)) => self.playground(run),
                     (Page::Playground, None) => self.waiting(),

@@ -7,6 +7,7 @@ use super::state::Editor;
 use super::systems::RealSystems;
 use super::{BoardCommand, BoardEditor};
 use crate::app::Message;
+use crate::campaign::offered::{is_level, is_offered};
 use crate::design::{Change, Design, SettingRows};
 use crate::dialog;
 use crate::icon::icon;
@@ -82,6 +83,7 @@ impl Editor {
 
     fn part_panel(&self, props: &BoardEditor, key: &str, kind: Kind, drawing: &Drawing) -> Html {
         let is_interview = matches!(Route::current(), Route::Interview(_));
+        let has_own_traffic = !is_interview && !is_level();
         let running =
             self.cluster(props).and_then(|cluster| cluster.parts.iter().find(|part| part.key == key));
         let why_idle = running.map(|part| part.why_idle.clone()).filter(|why| !why.is_empty());
@@ -90,16 +92,16 @@ impl Editor {
                 { self.head(key, kind, drawing) }
                 if let Some(note) = drawing.stand_in_note(key) { <p class="hint">{ note }</p> }
                 if let Some(why) = why_idle { <p class="hint" role="status">{ why }</p> }
-                if kind != Kind::Users { { self.count_row(key, kind, drawing) } } else if !is_interview { { self.own_load(props, key) } }
-                if kind == Kind::Users && !is_interview { { super::requests::requests(&self.design.draft, true, &self.act) }{ self.holders(props, drawing) } }
+                if kind != Kind::Users { { self.count_row(key, kind, drawing) } } else if has_own_traffic { { self.own_load(props, key) } }
+                if kind == Kind::Users && has_own_traffic { { super::requests::requests(&self.design.draft, true, &self.act) }{ self.holders(props, drawing) } }
                 { self.action_buttons(props, key, drawing) }
                 { self.wires(key, drawing) }
-                <div class="board-wires">{ self.pattern_list(key, drawing) }{ self.kind_list(key, drawing) }</div>
+                if !is_level() { <div class="board-wires">{ self.pattern_list(key, drawing) }{ self.kind_list(key, drawing) }</div> }
                 { self.data_rows(props, key, drawing) }
-                if !kind.counts_views() { { self.regions(key, kind, drawing) } }
+                if !kind.counts_views() && is_offered("regions") { { self.regions(key, kind, drawing) } }
                 // In an interview the traffic is fixed, except for the steps of its requests.
-                if !is_interview || kind != Kind::Users { { self.settings(props, key, kind) } }
-                else if !self.design.draft["workload"]["requests"].is_null() { { super::requests::requests(&self.design.draft, true, &self.act) } }
+                if has_own_traffic || kind != Kind::Users { { self.settings(props, key, kind) } }
+                else if is_interview && !self.design.draft["workload"]["requests"].is_null() { { super::requests::requests(&self.design.draft, true, &self.act) } }
             </section>
         }
     }
@@ -323,20 +325,36 @@ impl View for PartSettings {
         let scope = design.scopes.iter().position(|scope| scope.prefix() == *prefix);
         let mut others = scope.map_or_else(Vec::new, |scope| design.found(scope));
         others.retain(|switch| !few.contains(&switch.path()));
+        // The number of nodes has its own row.
+        let count = Kind::of(self.kind).and_then(Kind::count).map(|count| count.field);
+        let is_revealed = |path: &str| Some(path) != count && is_offered(&format!("{}.{path}", self.kind));
+        // A level shows only the settings that it has revealed. The search finds the others.
+        let (few, revealed) = if is_level() {
+            others = scope.map_or_else(Vec::new, |scope| design.found(scope));
+            (
+                &[][..],
+                Vec::from_iter(
+                    others.extract_if(.., |switch| design.search.is_empty() && is_revealed(switch.path())),
+                ),
+            )
+        } else {
+            (few, Vec::new())
+        };
         let search = change.reform(|event: InputEvent| {
             Change::Search(event.target_unchecked_into::<HtmlInputElement>().value())
         });
         html! {
             <div class="design board-settings">
                 <>{ for stored.as_deref().into_iter().chain(few.iter().copied()).filter_map(row) }</>
-                if let Some(scope) = scope.filter(|scope| KINDS.contains(&self.kind) && !design.scopes[*scope].counts_views()) {
+                <>{ for revealed.iter().map(|switch| rows.row(switch)) }</>
+                if let Some(scope) = scope.filter(|scope| !is_level() && KINDS.contains(&self.kind) && !design.scopes[*scope].counts_views()) {
                     <RealSystems kind={self.kind} {scope} design={design.clone()} change={change.clone()} />
                 }
                 if !others.is_empty() || !design.search.is_empty() {
                     <input type="search" aria-label={text!("design.search")} placeholder={text!("design.search")}
                         value={design.search.clone()} oninput={search} />
                     if others.is_empty() { <p role="status">{ text!("design.not-found") }</p> }
-                    <div>{ rows.rows(&others) }</div>
+                    if !is_level() || !design.search.is_empty() { <div>{ rows.rows(&others) }</div> }
                 }
             </div>
         }

@@ -5,6 +5,7 @@ use super::act::Act;
 use super::drag::DragItem;
 use super::state::Editor;
 use super::{BoardEditor, systems};
+use crate::campaign::offered::is_offered;
 use faultline_board::products::{Product, find};
 use faultline_board::{Kind, Position};
 use faultline_scenario::systems::System;
@@ -26,6 +27,9 @@ pub struct NewPart {
 impl Editor {
     pub(super) fn palette(&self, props: &BoardEditor) -> Html {
         let (products, kinds) = find(&self.sought_part);
+        let kinds = Vec::from_iter(
+            kinds.into_iter().filter(|kind| !self.sought_part.is_empty() || is_offered(kind.name())),
+        );
         let entries = products.iter().map(|product| (product.kind, Some(*product)));
         let entries = entries.chain(kinds.iter().map(|kind| (*kind, None)));
         let entry = |(place, (kind, product)): (usize, (Kind, Option<Product>))| {

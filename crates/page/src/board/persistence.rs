@@ -4,7 +4,7 @@ use super::BoardEditors;
 use super::act::Act;
 use super::start::written_out;
 use super::state::{Editor, designs};
-use crate::route::Route;
+use crate::route::{Route, Task};
 use crate::storage::{self, keys};
 use faultline_scenario as scenario;
 use faultline_scenario::document::parse_tree;
@@ -21,7 +21,8 @@ const DESIGNS_MAX: usize = 50;
 fn entry(route: &Route) -> Option<String> {
     match route {
         Route::Build => Some(keys::BOARD.to_string()),
-        Route::Challenge(name) => Some(format!("{}{name}", keys::CHALLENGE_BOARD)),
+        Route::Task(Task::Challenge, name) => Some(format!("{}{name}", keys::CHALLENGE_BOARD)),
+        Route::Task(Task::Level, name) => Some(format!("{}{name}", keys::LEVEL_BOARD)),
         _ => None,
     }
 }

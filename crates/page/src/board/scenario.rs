@@ -45,7 +45,7 @@ impl Editor {
             change: self.change.clone(),
         };
         // Challenges and interviews have their own traffic.
-        let is_given = matches!(self.home, Route::Challenge(_) | Route::Interview(_));
+        let is_given = matches!(self.home, Route::Task(..) | Route::Interview(_));
         html! {
             <section class="board-part" aria-label={text!("board.scenario")}>
                 <div class="section-head">

@@ -416,7 +416,7 @@ impl Editor {
 
     /// Returns whether edits may change the traffic. In challenges and interviews it is given.
     pub(super) fn can_change_workload(&self) -> bool {
-        !matches!(self.home, route::Route::Challenge(_) | route::Route::Interview(_))
+        !matches!(self.home, route::Route::Task(..) | route::Route::Interview(_))
     }
 
     /// Shows why an edit was rejected. Cancels the pending before-and-after comparison, which would overwrite

@@ -49,7 +49,7 @@ impl Component for Attacking {
 
     fn update(&mut self, context: &Context<Self>, heard: WorkerEvent) -> bool {
         let Some(fault_search) = &mut self.0 else { return false };
-        fault_search.receive(heard);
+        fault_search.receive(&heard, &context.link().callback(|heard| heard));
         self.hand_over(&context.props().on_found);
         true
     }
@@ -62,7 +62,7 @@ impl Component for Attacking {
 impl Attacking {
     fn hand_over(&mut self, on_found: &Callback<Result<Finding, String>>) {
         if let Some(fault_search) = self.0.take_if(|fault_search| !fault_search.is_under_way()) {
-            on_found.emit(fault_search.finding.ok_or(fault_search.failure.unwrap_or_default()));
+            on_found.emit(fault_search.finding.ok_or(fault_search.workers.failure.unwrap_or_default()));
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::dialog::Dialog;
 use crate::route::Route;
 use crate::worker_pool::WorkerEvent;
 use faultline_harden::Step;
+use faultline_jobs::JobSource;
 use faultline_scenario::{self as scenario, Scenario};
 use faultline_session::protocol::ToWorker;
 use faultline_session::titles::Titles;
@@ -80,6 +81,9 @@ impl Component for Breaking {
             kept => Some(Form::new(scenario, usize::from(*cluster), kept)),
         };
         dialog.mark_board(context.props());
+        if context.props().fixes {
+            context.link().send_message(if dialog.inquiry.is_some() { Act::GoOn } else { Act::Begin });
+        }
         dialog
     }
 
@@ -135,6 +139,10 @@ impl Component for Breaking {
         if was_at_table && self.inquiry.as_ref().is_some_and(|inquiry| inquiry.step() != Step::Table) {
             self.mark_board(props);
         }
+        if let Some(inquiry) = self.inquiry.as_mut().filter(|inquiry| props.fixes && inquiry.can_fix()) {
+            inquiry.make_it_hold();
+            inquiry.resume(&heard);
+        }
         true
     }
 
@@ -150,7 +158,7 @@ impl Component for Breaking {
     fn view(&self, context: &Context<Self>) -> Html {
         let (act, send) = (context.link().callback(|act| act), &context.props().send);
         html! {
-            <Dialog title={text!("break.title")} class={classes!("breaking")} on_close={send.reform(|()| Message::ClosePopup)}>
+            <Dialog title={if context.props().fixes { text!("harden.make-it-hold") } else { text!("break.title") }} class={classes!("breaking")} on_close={send.reform(|()| Message::ClosePopup)}>
                 <div class="breaking-body" ref={self.body.clone()} tabindex="-1">
                     if matches!(Route::current(), Route::Traffic(_)) { <p class="hint">{ text!("break.recorded") }</p> }
                     if context.props().running.refusal.is_some() { <p class="refusal">{ text!("break.not-as-drawn") }</p> }
@@ -166,7 +174,7 @@ impl Component for Breaking {
 impl Breaking {
     fn mark_board(&self, props: &BreakPanel) {
         if let Some(inquiry) = self.inquiry.as_ref().filter(|_| !self.is_in_copy) {
-            let progress = inquiry.hardener.hardening.progress();
+            let progress = inquiry.hardening.progress();
             let parts =
                 progress.rows.iter().filter_map(|row| row.single_point_of_failure()).map(str::to_string);
             props.send.emit(Message::MarkWeakSpots(inquiry.request().cluster, parts.collect()));
@@ -182,16 +190,8 @@ fn is_opened_from(inquiry: &Inquiry, scenario: &Scenario) -> bool {
         && scenario.clusters.first() == request.scenario.clusters.get(request.cluster)
 }
 
-/// Whether fixes would do the user's task for them.
-fn is_graded() -> bool {
-    matches!(
-        Route::current(),
-        Route::Interview(_) | Route::Challenge(_) | Route::Learn(_) | Route::Study(_) | Route::OnCall(_)
-    )
-}
-
 fn results(inquiry: &Inquiry, is_in_copy: bool, act: &Callback<Act>, send: &Callback<Message>) -> Html {
-    let (request, hardening) = (inquiry.request(), &inquiry.hardener.hardening);
+    let (request, hardening) = (inquiry.request(), &inquiry.hardening);
     let promises = Vec::from_iter(
         request.promises.iter().map(|promise| text!("harden.sentence", clause = promise.describe())),
     );
@@ -205,7 +205,7 @@ fn results(inquiry: &Inquiry, is_in_copy: bool, act: &Callback<Act>, send: &Call
     } else {
         text!("break.stopped").to_string()
     };
-    let can_fix = inquiry.step() == Step::TableDone && inquiry.is_broken();
+    let can_fix = inquiry.can_fix();
     html! {
         <>
             <div class="asked">
@@ -217,7 +217,7 @@ fn results(inquiry: &Inquiry, is_in_copy: bool, act: &Callback<Act>, send: &Call
             </div>
             if inquiry.has_work() || can_fix {
                 <div class="doing">
-                    if can_fix && !is_graded() { <button class="primary" onclick={act.reform(|_| Act::MakeItHold)}>{ text!("harden.make-it-hold") }</button> }
+                    if can_fix && !Route::current().is_graded() { <button class="primary" onclick={act.reform(|_| Act::MakeItHold)}>{ text!("harden.make-it-hold") }</button> }
                     if can_fix && inquiry.searches.is_empty() { <button onclick={act.reform(|_| Act::FindSmallest)}>{ text!("harden.find-smallest") }</button> }
                     if !hardening.is_over() {
                         <label class="progress">

@@ -13,7 +13,7 @@ use yew::prelude::*;
 
 /// `can_use` is false over a copy of the scenario, where the fixes would not be kept.
 pub fn repairs(inquiry: &Inquiry, can_use: bool, act: &Callback<Act>, send: &Callback<Message>) -> Html {
-    let progress = inquiry.hardener.hardening.progress();
+    let progress = inquiry.hardening.progress();
     html! { for (place, own) in progress.repairs.iter().enumerate() { { repair(inquiry, (place, own), can_use, act, send) } } }
 }
 

@@ -4,18 +4,22 @@
 
 use super::dialog::SCHEDULES;
 use super::fault_search::FaultSearch;
-use super::hardener::Hardener;
+use crate::job_workers::{JobWorkers, Remote, done_in, json_of};
 use crate::worker_pool::WorkerEvent;
-use faultline_harden::{Change, Request, Step};
+use faultline_harden::{Change, Done, Hardening, Job, Request, Step};
+use faultline_jobs::JobSource;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::promise::Promise;
 use faultline_search::{Pass, SearchRequest};
+use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_session::titles::Titles;
 use std::collections::BTreeSet;
 use yew::Callback;
 
 pub struct Inquiry {
-    pub hardener: Hardener,
+    pub hardening: Hardening,
+    /// The workers of the hardening.
+    workers: JobWorkers,
     /// The searches that have begun, for one promise each.
     pub searches: Vec<FaultSearch>,
     /// The fixes that the user has unticked, each with the index of its repair.
@@ -23,10 +27,21 @@ pub struct Inquiry {
     titles: Titles,
 }
 
+impl Remote for Hardening {
+    fn message(&self, job: Job) -> ToWorker {
+        ToWorker::Harden(json_of(&job))
+    }
+
+    fn done(reply: &FromWorker) -> Option<Done> {
+        done_in(reply)
+    }
+}
+
 impl Inquiry {
     pub fn new(request: Request, titles: Titles) -> Result<Inquiry, String> {
         Ok(Inquiry {
-            hardener: Hardener::new(request)?,
+            hardening: Hardening::new(request).map_err(|error| error.to_string())?,
+            workers: JobWorkers::new(),
             searches: Vec::new(),
             unticked: BTreeSet::new(),
             titles,
@@ -34,43 +49,51 @@ impl Inquiry {
     }
 
     pub fn request(&self) -> &Request {
-        self.hardener.hardening.request()
+        self.hardening.request()
     }
 
     pub fn step(&self) -> Step {
-        self.hardener.hardening.progress().step
+        self.hardening.progress().step
     }
 
     pub fn has_weak_spots(&self) -> bool {
-        self.hardener.hardening.progress().verdict() == Verdict::Broken
+        self.hardening.progress().verdict() == Verdict::Broken
     }
 
     pub fn is_broken(&self) -> bool {
         self.has_weak_spots() || self.searches.iter().any(|search| search.search.has_found())
     }
 
+    pub fn can_fix(&self) -> bool {
+        self.step() == Step::TableDone && self.is_broken()
+    }
+
     pub fn has_work(&self) -> bool {
-        !self.hardener.hardening.is_over()
+        !self.hardening.is_over()
             || self.step() == Step::TableDone && self.searches.iter().any(FaultSearch::has_work)
     }
 
     pub fn is_under_way(&self) -> bool {
-        self.hardener.is_under_way() || self.searches.iter().any(FaultSearch::is_under_way)
+        self.workers.is_under_way() || self.searches.iter().any(FaultSearch::is_under_way)
     }
 
     pub fn failure(&self) -> Option<&String> {
-        self.hardener.failure.iter().chain(self.searches.iter().flat_map(|search| &search.failure)).next()
+        self.workers
+            .failure
+            .iter()
+            .chain(self.searches.iter().flat_map(|search| &search.workers.failure))
+            .next()
     }
 
     pub fn stop(&mut self) {
-        self.hardener.stop();
+        self.workers.stop(&mut self.hardening);
         self.searches.iter_mut().for_each(FaultSearch::stop);
     }
 
     pub fn resume(&mut self, heard: &Callback<WorkerEvent>) {
         self.stop();
-        if !self.hardener.hardening.is_over() {
-            self.hardener.resume(heard);
+        if !self.hardening.is_over() {
+            self.workers.feed(&mut self.hardening, heard);
         } else if self.has_work()
             && let Some(search) = self.searches.iter_mut().find(|search| search.has_work())
         {
@@ -80,9 +103,9 @@ impl Inquiry {
 
     pub fn receive(&mut self, event: WorkerEvent, heard: &Callback<WorkerEvent>) {
         let was_under_way = self.is_under_way();
-        self.hardener.receive(&event);
+        self.workers.receive(&mut self.hardening, &event, heard);
         if let Some(search) = self.searches.iter_mut().find(|search| search.is_under_way()) {
-            search.receive(event);
+            search.receive(&event, heard);
         }
         if was_under_way && !self.is_under_way() && self.failure().is_none() {
             let is_open = self.step() == Step::TableDone && !self.has_work() && !self.is_broken();
@@ -95,7 +118,7 @@ impl Inquiry {
 
     /// Begins a search for the smallest fault that breaks a promise which the table has broken.
     pub fn find_smallest(&mut self) {
-        let progress = self.hardener.hardening.progress().clone();
+        let progress = self.hardening.progress().clone();
         let mut judged = progress.rows.iter().flat_map(|row| &row.trials).flat_map(|trial| &trial.promises);
         if let Some(broken) = judged.find(|judged| judged.verdict == Verdict::Broken) {
             self.search(broken.promise, Pass::Whole);
@@ -110,18 +133,13 @@ impl Inquiry {
         };
         let breaks = found.filter_map(faults).collect();
         self.searches.iter_mut().for_each(FaultSearch::stop);
-        self.hardener.hardening.make_it_hold(breaks);
+        self.hardening.make_it_hold(breaks);
     }
 
     /// Returns the ticked changes of a repair.
     pub fn chosen(&self, repair: usize) -> Vec<Change> {
-        let changes = self
-            .hardener
-            .hardening
-            .progress()
-            .repairs
-            .get(repair)
-            .map_or(Vec::new(), |repair| repair.changes());
+        let changes =
+            self.hardening.progress().repairs.get(repair).map_or(Vec::new(), |repair| repair.changes());
         self.request().selected(&changes, |change| !self.is_unticked(repair, change))
     }
 
@@ -140,7 +158,7 @@ impl Inquiry {
                 search.titles = self.titles.clone();
                 self.searches.push(search);
             }
-            Err(why) => self.hardener.failure = Some(why),
+            Err(why) => self.workers.failure = Some(why),
         }
     }
 }

@@ -1,7 +1,7 @@
-//! "Can it be broken?": the weak spots of the open design, and the fixes that make it hold.
+//! *Break it* and *Fix it*: the weak spots of the open design, and the fixes that make it hold.
 //!
 //! [`dialog`] shows the [`form`], and then the [`inquiry`]: the table of [`weak_spots`], the [`answer`] of a search for several
-//! faults, and the [`fixes`]. [`hardener`] and [`fault_search`] do their work on worker pools. [`attacked`] is a search
+//! faults, and the [`fixes`]. [`inquiry`] and [`fault_search`] do their work on worker pools. [`attacked`] is a search
 //! embedded in a task.
 
 mod answer;
@@ -10,7 +10,6 @@ mod dialog;
 mod fault_search;
 mod fixes;
 mod form;
-mod hardener;
 mod inquiry;
 mod using;
 mod weak_spots;
@@ -24,13 +23,15 @@ use super::view::View;
 use faultline_session::frame::Layout;
 use yew::prelude::*;
 
-/// Properties of the "Can it be broken?" dialog.
+/// Properties of the dialog of *Break it* and *Fix it*.
 #[derive(Clone, PartialEq, Properties)]
 pub struct BreakPanel {
     pub running: Shared<Running>,
     pub layout: Shared<Layout>,
     /// Index of the design that is selected initially.
     pub cluster: u8,
+    /// Whether it begins at once, and goes on to the fixes by itself.
+    pub fixes: bool,
     pub send: Callback<Message>,
 }
 

@@ -59,7 +59,7 @@ fn keep_idle(design: &mut Value, ran: &Value, drawn: &Value) {
 
 /// Opens a copy in which the design stands beside itself with the ticked fixes of a repair.
 pub fn compare(inquiry: &Inquiry, repair: usize, send: &yew::Callback<Message>) {
-    let progress = inquiry.hardener.hardening.progress();
+    let progress = inquiry.hardening.progress();
     let (chosen, fixes) =
         (inquiry.chosen(repair), progress.repairs.get(repair).map_or(&[][..], |repair| &repair.fixes));
     // The comparison shows first what an unticked fix was needed for.

@@ -9,9 +9,9 @@ mod list;
 mod panel;
 pub mod won;
 
-use super::app::Message;
+use super::app::{Begin, Message};
 use super::board::persistence::kept;
-use super::route::Route;
+use super::route::{Route, Task};
 use super::running::Running;
 use super::shared::Shared;
 use super::site;
@@ -48,23 +48,13 @@ impl View for ChallengePanel {
     }
 }
 
-/// Opens a challenge's board as the user left it, or with the starting design.
-pub type Begin = fn(String, Callback<Message>);
-
 in_later_part! {
     board,
     pub fn load_challenges() -> Result<Begin, SplitLoaderError> {
-        Ok(|name, send| {
-            yew::platform::spawn_local(async move {
-                let opened = read(&name).await.and_then(|(_, challenge)| {
-                    kept(&Route::Challenge(name.clone())).map_or_else(|| opening(&challenge), Ok)
-                });
-                send.emit(match opened {
-                    Ok(scenario) => Message::OpenChallenge { name, scenario },
-                    Err(why) => Message::NotOpened(Route::Challenge(name), why),
-                });
-            });
-        })
+        Ok(|name| Box::pin(async move {
+            let challenge = read(&name).await?;
+            kept(&Route::Task(Task::Challenge, name)).map_or_else(|| opening(&challenge), Ok)
+        }))
     }
 }
 
@@ -74,12 +64,10 @@ fn opening(challenge: &Challenge) -> Result<String, String> {
     serde_json::to_string(&scenario).map_err(|error| error.to_string())
 }
 
-/// Loads a bundled challenge, and returns its JSON text and parsed form.
-async fn read(name: &str) -> Result<(String, Challenge), String> {
+async fn read(name: &str) -> Result<Challenge, String> {
     if !super::gallery::is_name(name) {
         return Err(text!("challenge.none-such", name));
     }
     let text = site::read(&format!("{FOLDER}/{name}.json")).await?;
-    let challenge = Challenge::parse(&text).map_err(|error| error.to_string())?;
-    Ok((text, challenge))
+    Challenge::parse(&text).map_err(|error| error.to_string())
 }

@@ -4,34 +4,36 @@ use super::{ChallengePanel, opening, read, won};
 use crate::app::Message;
 use crate::board::Boards;
 use crate::icon::icon;
-use crate::worker_task::WorkerTask;
-use faultline_challenge::file::{Challenge, Goal};
-use faultline_challenge::verdict::{AttemptResult, Judged, asked};
-use faultline_session::protocol::FromWorker;
-use faultline_session::question::{Answer, Question};
+use crate::judging::{RESULTS, Working, mark};
+use faultline_challenge::attempt::AttemptResult;
+use faultline_challenge::file::Challenge;
+use faultline_judge::goal::{Goal, Judged, word};
+use faultline_judge::rules::design_in;
+use faultline_judge::work::{Results, Work};
+use faultline_scenario::{Scenario, ScenarioError};
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;
 
 pub enum Act {
-    Loaded(Result<(String, Challenge), String>),
+    Loaded(Result<Challenge, String>),
     Hint,
     /// Restores the challenge's starting design, as an undoable edit.
     StartOver,
     Judge,
     Cancel,
-    WorkerEvent(FromWorker),
-    Failed(String),
+    Worked(Result<(), String>),
 }
 
+#[derive(Default)]
 pub struct Panel {
-    /// The challenge's JSON text and parsed form, or `None` while loading.
-    challenge: Option<(String, Challenge)>,
+    /// `None` while loading.
+    challenge: Option<Challenge>,
     /// Number of hints revealed.
     hints: usize,
-    worker_task: WorkerTask,
-    /// Number of finished runs in the current attempt.
-    runs: u32,
+    /// The runs of the current attempt, and the work that its verdict still needs.
+    scenarios: Vec<Scenario>,
+    pending: Vec<Work>,
     verdict: Option<AttemptResult>,
     /// The scenario that the verdict is about.
     judged: Rc<String>,
@@ -46,57 +48,48 @@ impl Component for Panel {
         let loaded = context.link().callback(Act::Loaded);
         let name = context.props().name.clone();
         yew::platform::spawn_local(async move { loaded.emit(read(&name).await) });
-        Panel {
-            challenge: None,
-            hints: 0,
-            worker_task: WorkerTask::default(),
-            runs: 0,
-            verdict: None,
-            judged: Rc::default(),
-            failure: None,
-        }
+        Panel::default()
     }
 
     fn update(&mut self, context: &Context<Self>, act: Act) -> bool {
-        match act {
-            Act::Loaded(Ok(challenge)) => self.challenge = Some(challenge),
-            Act::Loaded(Err(why)) => self.failure = Some(why),
-            Act::Hint => self.hints += 1,
-            Act::StartOver => {
-                let Some((_, challenge)) = &self.challenge else { return false };
-                let proposed = opening(challenge).ok().map(AttrValue::from);
-                let boards = Boards { proposed, are_beside: true, ..Boards::one(Some(0), None) };
-                context.props().send.emit(Message::ShowBoards(boards));
+        let judged = match (act, &self.challenge) {
+            (Act::Loaded(Ok(challenge)), _) => return self.challenge.replace(challenge).is_none(),
+            (Act::Loaded(Err(why)) | Act::Worked(Err(why)), _) => Err(why),
+            (_, None) => return false,
+            (Act::Hint, _) => {
+                self.hints += 1;
+                Ok(())
             }
-            Act::Judge => {
-                let Some((text, _)) = &self.challenge else { return false };
-                self.judged = Rc::clone(&context.props().running.text);
-                let question = Question::Attempt { challenge: text.clone(), design: self.judged.to_string() };
-                let (heard, failed) =
-                    (context.link().callback(Act::WorkerEvent), context.link().callback(Act::Failed));
-                (self.verdict, self.runs) = (None, 0);
-                self.failure = self.worker_task.begin(&question, heard, failed).err();
-            }
-            Act::Cancel => self.worker_task.end(),
-            Act::WorkerEvent(FromWorker::Told(answer)) => {
-                let Ok(Answer::Attempted { runs, verdict }) = postcard::from_bytes(&answer) else {
-                    return false;
+            (Act::StartOver, Some(challenge)) => opening(challenge).map(|scenario| {
+                let boards = Boards {
+                    proposed: Some(scenario.into()),
+                    are_beside: true,
+                    ..Boards::one(Some(0), None)
                 };
-                self.runs = runs;
-                match verdict {
-                    None => {}
-                    Some(Ok(verdict)) => self.judge(&verdict),
-                    Some(Err(why)) => self.fail(crate::board::in_board_words(&why, &self.judged)),
-                }
+                context.props().send.emit(Message::ShowBoards(boards));
+            }),
+            (Act::Judge, Some(challenge)) => {
+                self.judged = Rc::clone(&context.props().running.text);
+                (self.verdict, self.failure) = (None, None);
+                RESULTS.take();
+                let scenarios = design_in(&self.judged).and_then(|design| challenge.scenarios(&design));
+                let begun = scenarios.map(|scenarios| self.scenarios = scenarios).and_then(|()| self.judge());
+                begun.map_err(|error| crate::board::in_board_words(&error.to_string(), &self.judged))
             }
-            Act::WorkerEvent(FromWorker::Refused(why)) | Act::Failed(why) => self.fail(why),
-            Act::WorkerEvent(_) => return false,
+            (Act::Cancel, _) => {
+                self.pending.clear();
+                Ok(())
+            }
+            (Act::Worked(Ok(())), _) => self.judge().map_err(|error| error.to_string()),
+        };
+        if let Err(why) = judged {
+            (self.pending, self.failure) = (Vec::new(), Some(why));
         }
         true
     }
 
     fn view(&self, context: &Context<Self>) -> Html {
-        let Some((_, challenge)) = &self.challenge else {
+        let Some(challenge) = &self.challenge else {
             return match &self.failure {
                 Some(why) => html! { <p class="refusal" role="alert">{ why.clone() }</p> },
                 None => html! { <p role="status">{ text!("page.loading") }</p> },
@@ -121,10 +114,11 @@ impl Component for Panel {
                 <ul class="goals">{ for challenge.goals.iter().map(|goal| self.goal(goal)) }</ul>
                 { for challenge.hints.iter().take(self.hints).map(|hint| html! { <p class="hint" lang="en">{ hint.clone() }</p> }) }
                 <div class="chips">
-                    if self.worker_task.is_under_way() {
-                        <p role="status">{ match (self.runs as usize).checked_sub(challenge.runs.len()) {
-                            Some(done) => text!("challenge.searching", run = done + 1),
-                            None => text!("challenge.runs", run = self.runs + 1, runs = challenge.runs.len()),
+                    if !self.pending.is_empty() {
+                        <Working pending={self.pending.clone()} on_done={context.link().callback(Act::Worked)} />
+                        <p role="status">{ match RESULTS.with_borrow(Results::runs) {
+                            done if done < challenge.runs.len() => text!("challenge.runs", run = done + 1, runs = challenge.runs.len()),
+                            _ => text!("challenge.searching").to_string(),
                         } }</p>
                         <button onclick={cancel}>{ text!("challenge.cancel") }</button>
                     } else {
@@ -147,22 +141,19 @@ impl Component for Panel {
 }
 
 impl Panel {
-    fn judge(&mut self, verdict: &str) {
-        self.worker_task.end();
-        match serde_json::from_str::<AttemptResult>(verdict) {
-            Ok(verdict) => {
-                if verdict.is_won {
-                    won::keep(&verdict.challenge);
-                }
-                self.verdict = Some(verdict);
-            }
-            Err(error) => self.failure = Some(error.to_string()),
-        }
-    }
-
-    fn fail(&mut self, why: String) {
-        self.worker_task.end();
-        self.failure = Some(why);
+    /// Gives the verdict if all runs and searches have ended, and otherwise lists the missing ones.
+    fn judge(&mut self) -> Result<(), ScenarioError> {
+        let Some(challenge) = &self.challenge else { return Ok(()) };
+        (self.verdict, self.pending) =
+            match RESULTS.with_borrow(|results| challenge.verdict(&self.scenarios, results))? {
+                Ok(verdict) => (Some(verdict), Vec::new()),
+                Err(pending) => (None, pending),
+            };
+        self.verdict
+            .iter()
+            .filter(|verdict| verdict.is_won)
+            .for_each(|verdict| won::keep(&verdict.challenge));
+        Ok(())
     }
 
     /// Renders a goal, with its result if the design has been judged.
@@ -171,10 +162,10 @@ impl Panel {
             .verdict
             .as_ref()
             .and_then(|verdict| verdict.goals.iter().find(|judged| judged.name == goal.name));
-        let state = judged.map(|judged| if judged.is_met { "met" } else { "missed" });
+        let state = judged.map(|judged| mark(judged.verdict).0);
         html! {
             <li class={classes!(state)}>
-                <span lang="en">{ goal.label.clone() }</span><b>{ asked(goal) }</b>
+                <span lang="en">{ goal.label.clone() }</span><b>{ goal.asked() }</b>
                 if let Some(judged) = judged { { measured(judged) } }
             </li>
         }
@@ -183,12 +174,9 @@ impl Panel {
 
 /// Renders whether a goal was met, with each run's measurement.
 fn measured(judged: &Judged) -> Html {
-    let runs: Vec<&str> = judged.runs.iter().map(|run| run.said.as_str()).collect();
-    let (mark, word) =
-        if judged.is_met { ("ok", text!("challenge.met")) } else { ("bad", text!("challenge.missed")) };
     html! {
         <>
-            <p>{ icon(mark) }{ text!("challenge.measured", word, runs = runs.join(" · ")) }</p>
+            <p>{ mark(judged.verdict).1 }{ text!("challenge.measured", word = word(judged.verdict), runs = judged.found(" · ")) }</p>
             if let Some(address) = &judged.address { <p><a href={address.clone()} target="_blank">{ text!("break.watch") }</a></p> }
         </>
     }

@@ -4,6 +4,7 @@ use super::kind::{Category, Kind};
 use crate::app::{Message, Popup};
 use crate::dialog::{self, Dialog};
 use crate::icon::icon;
+use crate::route::Route;
 use crate::view::View;
 use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
@@ -43,7 +44,12 @@ impl View for Palette {
                 } else {
                     <button onclick={start_again}>{ text!("faults.start-again") }</button>
                 }
-                <button class="primary breaker" aria-haspopup="dialog" onclick={opens(&self.send, Popup::Breaking)}>{ text!("break.title") }</button>
+                <div class="verbs breaker">
+                    <button class="primary" aria-haspopup="dialog" title={text!("break.about")} onclick={opens(&self.send, Popup::Breaking)}>{ text!("break.title") }</button>
+                    if !Route::current().is_graded() {
+                        <button class="primary" aria-haspopup="dialog" title={text!("harden.about")} onclick={opens(&self.send, Popup::Fixing)}>{ text!("harden.make-it-hold") }</button>
+                    }
+                </div>
             </section>
         }
     }

@@ -22,6 +22,7 @@ pub struct Entry {
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum EntryKind {
     Challenge,
+    Level,
     Exercise,
     Fault,
     Lab,
@@ -39,6 +40,7 @@ impl EntryKind {
     pub fn label(self) -> &'static str {
         match self {
             EntryKind::Challenge => text!("finder.challenge"),
+            EntryKind::Level => text!("plan.level"),
             EntryKind::Exercise => text!("finder.exercise"),
             EntryKind::Fault => text!("finder.fault"),
             EntryKind::Lab => text!("plan.lab"),
@@ -170,6 +172,7 @@ pub fn pages(has_run: bool) -> Vec<Entry> {
         page(text!("header.scenarios"), "/"),
         page(text!("header.build"), "/build"),
         page(text!("header.practise"), "/practise"),
+        page(text!("campaign.title"), "/campaign"),
         page(text!("gallery.challenges"), "/challenges"),
         page(text!("header.learn"), "/learn"),
         page(text!("plan.title"), "/plan"),
@@ -218,6 +221,7 @@ pub async fn read() -> Vec<Entry> {
         ("walkthroughs", EntryKind::Walkthrough, "walkthrough"),
         ("labs", EntryKind::Lab, "lab"),
         ("plans", EntryKind::Plan, "plan"),
+        ("campaign", EntryKind::Level, "campaign"),
         ("challenges", EntryKind::Challenge, "challenge"),
     ] {
         for value in listed(&format!("static/{folder}/index.json")).await {

@@ -8,9 +8,6 @@ use faultline_row_view::cards::{self, Choice};
 use faultline_texts::text;
 use yew::prelude::*;
 
-/// The lesson that explains the failure shown in the introduction.
-const NEXT_LESSON: &str = "failover-and-lost-writes";
-
 impl First {
     pub(super) fn draw(&self) -> Html {
         let skip = html! { <a class="skip" href="#/s/videos">{ text!("first.skip") }</a> };
@@ -39,17 +36,8 @@ impl First {
                         { if is_playing { text!("first.playing") } else { &step.press } }
                     </button>
                     if !is_playing && !step.note.is_empty() { <p class="tag">{ step.note.clone() }</p> }
-                    if !is_playing && next.is_none() {
-                        <a class="button next" href={format!("#/learn/{NEXT_LESSON}")}>{ text!("first.learn") }</a>
-                        <nav class="came-for" aria-labelledby="came-for">
-                            <b id="came-for">{ text!("plan.came-for") }</b>
-                            <a class="button" href="#/plan/exam-in-three-days">{ text!("first.for-exam") }</a>
-                            <a class="button" href="#/plan/interview-tomorrow">{ text!("first.for-tomorrow") }</a>
-                            <a class="button" href="#/plan/interview-in-a-week">{ text!("first.for-week") }</a>
-                            <a class="button" href="#/plan/course-of-twelve-weeks">{ text!("first.for-course") }</a>
-                        </nav>
-                        <a class="skip" href="#/walkthrough/count-video-views">{ text!("first.walkthrough") }</a>
-                    } else if self.step == 0 { { skip } }
+                    if self.step == 0 || !is_playing && next.is_none() { <a class="button next" href="#/campaign">{ text!("first.campaign") }</a> }
+                    if self.step == 0 { { skip } }
                 </div>
             </main>
         }

@@ -60,8 +60,8 @@ impl Component for Scenarios {
                     <p>{ text!("gallery.about") }</p>
                     <p class="gallery-ways">
                         <a class="button" href="#/first">{ icon("play") }{ text!("gallery.first") }</a>
+                        <a class="button" href="#/campaign">{ icon("task") }{ text!("first.campaign") }</a>
                         <a class="button" href="#/build">{ icon("build") }{ text!("gallery.build") }</a>
-                        <a class="button" href="#/challenges">{ icon("task") }{ text!("gallery.challenges") }</a>
                     </p>
                 </div>
                 { content }

@@ -15,7 +15,7 @@ use faultline_interview::phase::Phase;
 use faultline_interview::question::Question;
 use faultline_interview::review::Review;
 use faultline_interview::verdict::Assessment;
-use faultline_interview::work::{Results, Work};
+use faultline_judge::work::{Results, Work};
 
 /// The grading result to show in the current interview phase.
 #[derive(Default)]

@@ -27,6 +27,8 @@ pub struct Entry {
     about: String,
     #[serde(default)]
     level: Option<Level>,
+    #[serde(skip)]
+    has_walkthrough: bool,
 }
 
 pub enum Loaded {
@@ -154,7 +156,13 @@ async fn list(failure: Option<String>) -> Loaded {
             .map_err(|error| text!("interview.unreadable", name, error))
     };
     match site::read(&name).await.and_then(read) {
-        Ok(entries) => Loaded::List(entries, failure),
+        Ok::<Vec<Entry>, _>(mut entries) => {
+            let walkthroughs = walkthrough::listed().await;
+            for entry in &mut entries {
+                entry.has_walkthrough = walkthroughs.iter().any(|own| own.name() == entry.name);
+            }
+            Loaded::List(entries, failure)
+        }
         Err(why) => Loaded::List(Vec::new(), failure.or(Some(why))),
     }
 }
@@ -170,6 +178,9 @@ fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
                 <h3 lang="en"><a href={format!("#/interview/{}", entry.name)}>{ entry.title.clone() }</a></h3>
                 <p class="question" lang="en">{ entry.about.clone() }</p>
                 if let Some(state) = state { <p class="sat">{ state }</p> }
+                if entry.has_walkthrough {
+                    <p class="further"><a href={format!("#/walkthrough/{}", entry.name)}>{ text!("interview.worked-answer") }</a></p>
+                }
             </li>
         }
     };
@@ -186,8 +197,7 @@ fn listed(entries: &[Entry], failure: &Option<String>) -> Html {
     html! {
         <main class="gallery interview-list">
             if let Some(why) = failure { <p class="refusal" role="alert">{ marked(why) }</p> }
-            <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }{ " " }<a href="#/walkthrough">{ text!("interview.walkthroughs") }</a></p>{ crate::language::english_note() }</div>
-            { crate::practise::interview_plans() }
+            <div class="gallery-head"><h1>{ text!("interview.title") }</h1><p>{ text!("interview.intro") }{ " " }<a href="#/plan/interview-in-a-week">{ text!("interview.plan") }</a></p>{ crate::language::english_note() }</div>
             { for groups.map(group) }
             { crate::progress_file::controls() }
         </main>

@@ -8,7 +8,6 @@
 
 mod alternatives;
 mod deep_dives;
-mod examiner;
 mod guided;
 mod judging;
 mod kept;

@@ -3,11 +3,11 @@
 //! Moving to the board and back recreates the component. So the interview is saved ([`kept`]) on every
 //! change, and run results are held outside the component.
 
-use super::examiner::working_on;
 use super::judging::{GradingState, Judging};
 use super::kept;
 use crate::app::Message;
 use crate::board::Boards;
+use crate::judging::{RESULTS, Working};
 use crate::player::now_ms;
 use crate::route;
 use crate::running::Running;
@@ -19,27 +19,19 @@ use faultline_interview::exam::admitted;
 use faultline_interview::phase::Phase;
 use faultline_interview::question::Question;
 use faultline_interview::topic_matcher::TopicMatcher;
-use faultline_interview::work::{Results, Work};
 use faultline_quantity::typed::Typed;
 use faultline_scenario::document::parse_tree;
-use faultline_search::Finding;
 use faultline_session::protocol::ToWorker;
 use faultline_sweep::path::tree_of;
 use faultline_texts::text;
 use gloo::timers::callback::Interval;
 use serde_json::Value;
-use std::cell::RefCell;
 use std::collections::BTreeMap;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
 /// Maximum time that one tick adds to the clock, in seconds. A longer gap means that the computer was asleep.
 const TICK_SECONDS_MAX: u32 = 5;
-
-thread_local! {
-    /// Cached run and search results, cleared when an interview begins.
-    static RESULTS: RefCell<Results> = RefCell::default();
-}
 
 #[derive(PartialEq, Properties)]
 pub struct Props {
@@ -98,8 +90,7 @@ pub enum Act {
     Check,
     GoOn,
     Second,
-    Ran(Work, Result<String, String>),
-    Found(Work, Box<Result<Finding, String>>),
+    Worked(Result<(), String>),
     TryAgain,
 }
 
@@ -243,7 +234,7 @@ impl Component for Room {
     }
 
     fn view(&self, context: &Context<Self>) -> Html {
-        html! { <>{ self.page(context.props().board.is_some()) }{ working_on(&self.judging.pending, &self.act) }</> }
+        html! { <>{ self.page(context.props().board.is_some()) }<Working pending={self.judging.pending.clone()} on_done={self.act.reform(Act::Worked)} /></> }
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
@@ -364,17 +355,8 @@ impl Room {
                 self.sitting.iter_mut().filter(|_| self.refusal.is_none()).for_each(Attempt::go_on);
             }
             (Act::Second, _) => self.tick(),
-            (Act::Ran(Work::Run(scenario), outcome), _) => {
-                let taken = outcome
-                    .map(|outcome| RESULTS.with_borrow_mut(|results| results.ran(&scenario, &outcome)));
-                self.worked(taken);
-            }
-            (Act::Found(Work::Search(request), found), _) => {
-                let taken =
-                    found.map(|finding| RESULTS.with_borrow_mut(|results| results.found(&request, finding)));
-                self.worked(taken);
-            }
-            (Act::TryAgain | Act::Ran(..) | Act::Found(..), _) | (_, None) => {}
+            (Act::Worked(taken), _) => self.worked(taken),
+            (Act::TryAgain, _) | (_, None) => {}
         }
     }
 

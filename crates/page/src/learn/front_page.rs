@@ -73,7 +73,7 @@ impl Learn {
                 { exercise::repeats_due() }
                 <ul class="ways-out">
                     <li><a href="#/exercise">{ text!("exercises.title") }</a></li>
-                    <li><a href="#/challenges">{ text!("learn.challenges") }</a></li>
+                    <li><a href="#/campaign">{ text!("first.campaign") }</a></li>
                     <li><a href="#/isolation">{ text!("anomalies.title") }</a></li>
                     <li><a href="#/learn/for-teachers">{ text!("teach.link") }</a></li>
                     <li><a href="#/learn/glossary">{ text!("learn.glossary") }</a></li>

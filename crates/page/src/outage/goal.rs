@@ -7,7 +7,8 @@ use crate::icon::icon;
 use crate::shared::Shared;
 use crate::storage;
 use crate::worker_task::WorkerTask;
-use faultline_challenge::outage::{Outcome, judge};
+use faultline_judge::Verdict;
+use faultline_judge::outage::judge;
 use faultline_scenario as scenario;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
@@ -25,7 +26,7 @@ pub struct Props {
 
 #[component]
 pub fn Goal(props: &Props) -> Html {
-    let judged = use_state(|| None::<Result<Vec<(Outcome, String)>, String>>);
+    let judged = use_state(|| None::<Result<Vec<(Verdict, String)>, String>>);
     use_effect_with(props.scenario.clone(), {
         let (judged, outage, is_own) = (judged.setter(), props.outage.clone(), props.is_own);
         move |shown| {
@@ -33,7 +34,7 @@ pub fn Goal(props: &Props) -> Html {
             let (shown, checked) = (shown.to_string(), outage.with_checks(shown));
             let on_done = move |outcome: Result<String, String>| {
                 let all = outcome.and_then(|json| judge_all(&outage, &shown, &json));
-                if is_own && matches!(all.as_deref(), Ok([(Outcome::Met, _)])) {
+                if is_own && matches!(all.as_deref(), Ok([(Verdict::Kept, _)])) {
                     storage::write_text(&outage.storage_key(), &shown);
                 }
                 judged.set(Some(all));
@@ -42,11 +43,11 @@ pub fn Goal(props: &Props) -> Html {
             move || drop(task)
         }
     });
-    let verdict = |(outcome, said): &(Outcome, String)| {
+    let verdict = |(outcome, said): &(Verdict, String)| {
         let sign = match outcome {
-            Outcome::Met => "ok",
-            Outcome::Missed => "bad",
-            Outcome::Undecided => "warning",
+            Verdict::Kept => "ok",
+            Verdict::Broken => "bad",
+            Verdict::Undecided => "warning",
         };
         html! { <p class={format!("is-{sign}")}>{ icon(sign) }{ said.clone() }</p> }
     };
@@ -58,7 +59,7 @@ pub fn Goal(props: &Props) -> Html {
     html! { <div class="goal" role="status">{ content }</div> }
 }
 
-fn judge_all(outage: &Outage, shown: &str, outcome: &str) -> Result<Vec<(Outcome, String)>, String> {
+fn judge_all(outage: &Outage, shown: &str, outcome: &str) -> Result<Vec<(Verdict, String)>, String> {
     let parse = |json: &str| scenario::parse(json).map_err(|error| error.to_string());
     let (original, shown) = (parse(&outage.scenario.to_string())?, parse(shown)?);
     let report = &parse_tree(outcome).unwrap_or_default()["report"];

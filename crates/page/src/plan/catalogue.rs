@@ -9,6 +9,7 @@ use faultline_texts::text;
 pub struct Catalogue {
     pub lessons: Vec<Entry>,
     pub walkthroughs: Vec<Entry>,
+    pub levels: Vec<Entry>,
     pub challenges: Vec<Entry>,
     pub interviews: Vec<Entry>,
     pub labs: Vec<Entry>,
@@ -21,6 +22,7 @@ impl Catalogue {
         Catalogue {
             lessons: list("lessons").await,
             walkthroughs: list("walkthroughs").await,
+            levels: list("campaign").await,
             challenges: list("challenges").await,
             interviews: list("interviews").await,
             labs: list("labs").await,
@@ -32,6 +34,7 @@ impl Catalogue {
             Work::Lesson(_) => &self.lessons,
             Work::Walkthrough(_) => &self.walkthroughs,
             Work::Lab(_) => &self.labs,
+            Work::Level(_) => &self.levels,
             Work::Challenge(_) => &self.challenges,
             Work::Interview(_) => &self.interviews,
             Work::Exercises { .. } | Work::MockExam(_) => return None,

@@ -191,11 +191,12 @@ impl Editing<'_> {
         let named = |list: &[Entry], work: fn(String) -> Work| {
             Vec::from_iter(list.iter().map(|entry| work(entry.name().to_string())))
         };
-        let Catalogue { lessons, walkthroughs, challenges, interviews, labs } = self.catalogue;
+        let Catalogue { lessons, walkthroughs, levels, challenges, interviews, labs } = self.catalogue;
         let groups = chapters(lessons)
             .into_iter()
             .map(|(title, entries)| (title, entries.iter().flat_map(lesson).collect()));
         let groups = groups.chain([
+            (text!("campaign.title"), named(levels, Work::Level)),
             (text!("labs.title"), named(labs, Work::Lab)),
             (text!("walk.title"), named(walkthroughs, Work::Walkthrough)),
             (text!("gallery.challenges"), named(challenges, Work::Challenge)),

@@ -59,6 +59,7 @@ impl OpenPlan {
             Work::Lesson(name) => format!("#/learn/{name}"),
             Work::Walkthrough(name) => format!("#/walkthrough/{name}"),
             Work::Lab(name) => format!("#/lab/{name}"),
+            Work::Level(name) => format!("#/campaign/{name}"),
             Work::Challenge(name) => format!("#/challenge/{name}"),
             Work::Interview(name) => format!("#/interview/{name}"),
             Work::Exercises { .. } | Work::MockExam(_) => format!("{}/{}", self.address(), index + 1),

@@ -20,10 +20,20 @@ pub fn PlansPage() -> Html {
         Rc::new((read_index("static/plans").await.unwrap_or_default(), followed().await))
     });
     let Some((plans, followed)) = loaded.as_deref() else { return waiting() };
-    let card = |href: String, title: &str, about: &str| {
-        html! { <li class="card"><h2><a {href}>{ title.to_string() }</a></h2><p>{ about.to_string() }</p></li> }
+    let card = |href: String, title: &str, about: &str, forms: Vec<&Entry>| {
+        let form = |entry: &&Entry| html! { <a href={format!("#/plan/{}", entry.name())}>{ entry.title.clone() }</a> };
+        html! {
+            <li class="card">
+                <h2><a {href}>{ title.to_string() }</a></h2><p>{ about.to_string() }</p>
+                if !forms.is_empty() { <p class="further">{ text!("plan.other-forms") }{ for forms.iter().map(form) }</p> }
+            </li>
+        }
     };
-    let listed = |entry: &Entry| card(format!("#/plan/{}", entry.name()), &entry.title, &entry.about);
+    let listed = |entry: &Entry| {
+        let forms = plans.iter().filter(|other| other.form_of == entry.name()).collect();
+        card(format!("#/plan/{}", entry.name()), &entry.title, &entry.about, forms)
+    };
+    let is_main = |entry: &&Entry| plans.iter().all(|other| other.name() != entry.form_of);
     let own = followed.as_ref().filter(|open| plans.iter().all(|entry| entry.name() != open.id));
     html! {
         <main class="gallery learn">
@@ -31,9 +41,9 @@ pub fn PlansPage() -> Html {
                 <p>{ text!("plan.about") }</p>
             </Head>
             <ul class="cards">
-                { for own.map(|open| card(open.address(), &open.plan.title, &open.plan.about)) }
-                { for plans.iter().map(listed) }
-                { card("#/plan/new".to_string(), text!("plan.make"), text!("plan.make-about")) }
+                { for own.map(|open| card(open.address(), &open.plan.title, &open.plan.about, Vec::new())) }
+                { for plans.iter().filter(is_main).map(listed) }
+                { card("#/plan/new".to_string(), text!("plan.make"), text!("plan.make-about"), Vec::new()) }
             </ul>
         </main>
     }
@@ -100,7 +110,7 @@ pub fn Overview(Props { open }: &Props) -> Html {
                 </aside>
                 <div class="plan-sections">
                     { for plan.sections.iter().filter(|section| !section.items.is_empty()).map(section) }
-                    if has_exercises || !plan.lessons().is_empty() || !plan.labs().is_empty() { <Submit open={open.clone()} /> }
+                    if has_exercises || !plan.lessons().is_empty() || !plan.labs().is_empty() || !plan.levels().is_empty() { <Submit open={open.clone()} /> }
                 </div>
             </div>
         </main>

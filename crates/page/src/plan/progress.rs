@@ -1,4 +1,4 @@
-//! A student's stored progress in a study plan. Lessons, labs, challenges and interviews store their own progress.
+//! A student's stored progress in a study plan. Lessons, labs, levels, challenges and interviews store their own progress.
 
 use super::OpenPlan;
 use super::standing::{self, Graded};
@@ -10,7 +10,7 @@ use crate::storage::{
     keys::{FOLLOWING, INTERVIEW, PLAN},
 };
 use crate::study::random_seed;
-use crate::{challenge, walkthrough};
+use crate::{campaign, challenge, walkthrough};
 use faultline_learn::hand_in::seed_of;
 
 use faultline_learn::plan::{Assigned, Plan, Work};
@@ -136,6 +136,7 @@ impl PlanProgress {
                 Work::MockExam(_) => self.has_finished_exam,
                 Work::Walkthrough(name) => walkthrough::is_read(name),
                 Work::Lab(name) => LabWork::of(name).is_done,
+                Work::Level(name) => campaign::progress::stars(name) > 0,
                 Work::Challenge(name) => challenge::won::is_won(name),
                 Work::Interview(name) => storage::read::<Value>(&format!("{INTERVIEW}{name}"))
                     .is_some_and(|kept| kept["phase"] == "verdict"),

@@ -67,6 +67,10 @@ impl Graded {
                         })
                         .sum()
                 }
+                Work::Level(name) => {
+                    let is_won = crate::campaign::progress::stars(name) > 0;
+                    Achieved { done: is_won.into(), parts: 1, score: Score::of_part(1.0, is_won) }
+                }
                 _ => return None,
             };
             Some((index, achieved))

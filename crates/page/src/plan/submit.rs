@@ -171,6 +171,9 @@ async fn save(open: &OpenPlan, student: &str, id: &str) -> Result<Vec<(String, S
     submission
         .labs
         .extend(plan.labs().into_iter().map(|name| (name.to_string(), LabWork::of(name).programs)));
+    let won =
+        |name: &str| Some((name.to_string(), crate::campaign::progress::winning_design(name)?.to_string()));
+    submission.levels.extend(plan.levels().into_iter().filter_map(won));
     let mut with_misses = Vec::new();
     for (name, lesson) in open.lessons().await? {
         let mut progress = Progress::in_lesson(&name, &lesson);

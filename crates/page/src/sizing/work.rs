@@ -1,6 +1,7 @@
 //! The runs of a search or sweep, and the result rows built from them.
 
 use faultline_engine::order::{key_of, places_by};
+use faultline_judge::sizing::{Miss, Target};
 use faultline_scenario::Scenario;
 use faultline_session::link::ShareLink;
 use faultline_session::measured::Measured;
@@ -8,7 +9,6 @@ use faultline_sweep::ahead::{Ahead, Task};
 use faultline_sweep::frontier::{figures_of, frontier};
 use faultline_sweep::plan::Plan;
 use faultline_sweep::right_size::{Job, Search};
-use faultline_sweep::target::{Miss, Target};
 use faultline_texts::{separator, text};
 
 /// Maximum number of runs in a sweep in the browser. The command line allows more.

@@ -13,12 +13,15 @@ mod store;
 mod wide;
 
 use crate::app::Message;
+use crate::campaign::offered::is_level;
 use crate::dialog::Dialog;
 use crate::typed_text::KeepTyped;
 use crate::view::View;
 use faultline_board::tables::form::{TableEdit, edited, with_new_table};
+use faultline_board::tables::model::RequestModel;
 use faultline_board::tables::model::{DesignModel, StoreModel};
 use faultline_board::tables::{self, StoreId};
+use faultline_query::cures::Cure;
 use faultline_session::protocol::ToWorker;
 use faultline_session::request_figures::DesignRequests;
 use faultline_texts::text;
@@ -346,13 +349,12 @@ impl Tables {
             Act::SetShare(typed) => tables::set_share(scenario, &name, &typed)?,
             Act::RemoveRequest => tables::remove_request(scenario, &name),
             Act::Cure(index) => {
-                let cures = model.request(&name).map(|request| model.cures(request)).unwrap_or_default();
-                let Some(cure) = cures.get(index) else { return Ok(()) };
+                let all = model.request(&name).map(|request| cures(&model, request)).unwrap_or_default();
+                let Some(cure) = all.get(index) else { return Ok(()) };
                 self.added = None;
-                if model.is_valid() {
+                if is_compared(&model) {
                     self.store = tables::add_cured_design(scenario, self.store.cluster, &name, cure)?;
                 } else {
-                    // A design that cannot run is nothing to compare with.
                     self.store.key.clone_from(&model.stores[cure.part].key);
                     tables::apply_cure(scenario, &self.store, &name, cure);
                 }
@@ -381,4 +383,15 @@ impl Tables {
             </KeepTyped>
         }
     }
+}
+
+/// Returns whether a cure becomes a further design. One that cannot run is nothing to compare with, and a level judges only
+/// the player's own.
+fn is_compared(model: &DesignModel) -> bool {
+    model.is_valid() && !is_level()
+}
+
+/// Returns a request's cures. A level allows none that changes its statements.
+fn cures(model: &DesignModel, request: &RequestModel) -> Vec<Cure> {
+    model.cures(request).into_iter().filter(|cure| cure.statements.is_none() || !is_level()).collect()
 }

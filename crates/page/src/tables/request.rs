@@ -50,7 +50,9 @@ impl Tables {
                         <button aria-label={text!("tables.remove", name)} onclick={self.act.reform(|_| Act::RemoveRequest)}>{ text!("board.remove") }</button>
                     }
                 </div>
-                if self.shown_store().is_some() {
+                if crate::campaign::offered::is_level() {
+                    <pre class="tables-given" lang="en">{ request.text() }</pre>
+                } else if self.shown_store().is_some() {
                     { self.sql_field(("tables-statements", text!("tables.statements", name)), request.text(), error.is_some(), Act::TypeStatements) }
                 }
                 if let Some(error) = error { <p class="tables-notice refused" role="alert">{ error }</p> }
@@ -84,13 +86,13 @@ impl View for PlanView {
     fn view(&self) -> Html {
         let model = &self.model;
         let Some(request) = model.request(&self.request) else { return Html::default() };
-        let (stops, cures) = (model.way(request), model.cures(request));
+        let (stops, cures) = (model.way(request), super::cures(model, request));
         let cure = |(index, title): (usize, String)| html! { <button onclick={self.act.reform(move |_| Act::Cure(index))}>{ title }</button> };
         html! {
             <>
                 if !cures.is_empty() {
                     <div class="tables-line tables-cures">
-                        <span>{ if model.is_valid() { text!("tables.compare-with") } else { text!("tables.cure") } }</span>
+                        <span>{ if super::is_compared(model) { text!("tables.compare-with") } else if model.is_valid() { text!("tables.try") } else { text!("tables.cure") } }</span>
                         { for cures.into_iter().map(|cure| cure.title).enumerate().map(cure) }
                     </div>
                 }

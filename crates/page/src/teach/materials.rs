@@ -23,6 +23,8 @@ pub struct Materials {
     pub lessons: Vec<Source>,
     pub plans: Vec<Source>,
     pub labs: Vec<Source>,
+    /// The site's levels of the campaign, if a plan has one.
+    pub levels: Vec<Source>,
     /// The title of each plan among the files or inside a submission, by name.
     plan_titles: BTreeMap<String, String>,
     /// The name under which this tab shows each of the teacher's valid lessons, by file path.
@@ -67,11 +69,25 @@ impl Materials {
             let text = site::read(&file).await;
             labs.extend(text.map(|text| Source { file, name: name.to_string(), text, ..Source::default() }));
         }
+        let mut levels = Vec::new();
+        if submitted.iter().chain(&own).any(|plan| !plan.levels().is_empty()) {
+            for entry in crate::learn::read_index("static/campaign").await.unwrap_or_default() {
+                let (name, file) =
+                    (entry.name().to_string(), format!("static/campaign/{}.json", entry.name()));
+                levels.extend(site::read(&file).await.map(|text| Source {
+                    file,
+                    name,
+                    text,
+                    ..Source::default()
+                }));
+            }
+        }
         // The teacher's own title comes last, and so replaces that of a submission.
         let plan_titles = submitted.into_iter().chain(own).map(|plan| (plan.name, plan.title)).collect();
         let mut materials = Materials {
             plans,
             labs,
+            levels,
             plan_titles,
             listed: read_entries().await.unwrap_or_default(),
             ..Materials::default()

@@ -274,7 +274,8 @@ impl Teach {
             (Some(InboxFile::HandIn(text)), _) => Job::Grade {
                 file: path.clone(),
                 text,
-                lessons: [&lessons[..], &self.materials.plans, &self.materials.labs].concat(),
+                lessons: [&lessons[..], &self.materials.plans, &self.materials.labs, &self.materials.levels]
+                    .concat(),
             },
             (_, Some(lesson)) => Job::Check {
                 lesson: lesson.clone(),

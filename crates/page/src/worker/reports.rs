@@ -7,11 +7,9 @@ use super::post;
 use crate::in_later_part;
 use faultline_by_hand::stages::Stage;
 use faultline_by_hand::{self as by_hand, follow::follow};
-use faultline_challenge::attempt::{Attempt, design_in};
-use faultline_challenge::file::Challenge;
 use faultline_on_call::variant;
 use faultline_report::for_page;
-use faultline_report::outcome::outcome;
+use faultline_report::outcome::{measurements, outcome};
 use faultline_report::questions;
 use faultline_scenario::parse::read_file;
 use faultline_scenario::{self as scenario, ScenarioError};
@@ -113,6 +111,11 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
         Question::Play { scenario } => {
             return play(&scenario).map(Reply::Begun).map_err(|error| error.to_string());
         }
+        Question::Measure { scenario } => {
+            let measured =
+                scenario::parse(&scenario).and_then(measurements).map_err(|error| error.to_string())?;
+            return Ok(Reply::Now(Some(FromWorker::Reported(measured))));
+        }
         Question::Anomalies => {
             let rows = postcard::to_vec(&by_hand::anomalies::table()).map_err(|error| error.to_string())?;
             return Ok(Reply::Now(Some(FromWorker::Told(rows))));
@@ -144,23 +147,6 @@ fn ask(driver: &Driver, question: &[u8]) -> Result<Reply, String> {
         Question::OnCall { incident, seed } => {
             let answers = variant::answers(&incident, seed).map_err(|error| error.to_string())?;
             return Ok(Reply::Begun(Box::new(answers)));
-        }
-        Question::Attempt { challenge, design } => {
-            let describe = |error: ScenarioError| error.to_string();
-            let challenge = Challenge::parse(&challenge).map_err(describe)?;
-            let mut attempt =
-                Attempt::new(challenge, &design_in(&design).map_err(describe)?).map_err(describe)?;
-            return Ok(Reply::Begun(Box::new(move || {
-                let verdict = match attempt.run_next() {
-                    Ok(None) => None,
-                    Ok(Some(verdict)) => {
-                        Some(serde_json::to_string(&verdict).map_err(|error| error.to_string()))
-                    }
-                    Err(error) => Some(Err(error.to_string())),
-                };
-                let is_over = verdict.is_some();
-                (Answer::Attempted { runs: attempt.runs() as u32, verdict }.to_bytes(), is_over)
-            })));
         }
     };
     Ok(Reply::Now(Some(FromWorker::Told(answer.to_bytes()))))

@@ -97,8 +97,9 @@ pub(super) fn complete(
     };
     let (sizes, originals): (Vec<u64>, Vec<_>) =
         (0..schema.tables.len()).map(|place| (size(place), original(place))).unzip();
+    let rows_max = if let Detail::AtMost(rows) = source.detail { rows.into() } else { ROWS_MAX };
     let fits = |divisor: &u64| {
-        sizes.iter().all(|rows| rows / divisor <= ROWS_MAX)
+        sizes.iter().all(|rows| rows / divisor <= rows_max)
             && sizes.iter().map(|rows| rows / divisor).sum::<u64>() <= ALL_ROWS_MAX
     };
     let is_full = source.detail == Detail::Most && fits(&10);
@@ -134,7 +135,7 @@ pub(super) fn complete(
             rows: sizes[place],
             divisor,
             floor,
-            values_max: if is_full { 10 * ROWS_MAX } else { ROWS_MAX },
+            values_max: if is_full { 10 * ROWS_MAX } else { rows_max },
         };
         domains.add(&table, &links, own, size, store.dialect);
         let copied = Vec::from_iter(copies.columns.iter().filter(|copy| copy.holder == place).copied());

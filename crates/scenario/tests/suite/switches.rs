@@ -12,7 +12,8 @@ use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
 /// The fields that have no control, each with the reason. A field covers all its nested fields.
-const EXCEPTIONS: [(&str, &str, &str); 50] = [
+const EXCEPTIONS: [(&str, &str, &str); 51] = [
+    ("WorkloadSection", "sample_rows", "it only makes a run start sooner"),
     ("SqlSection", "tables", "Tables edits them"),
     ("SqlSection", "statements", "Tables edits them"),
     ("RingSection", "tables", "Tables edits them"),

@@ -1,6 +1,7 @@
 //! Checks that the fault search breaks breakable designs, spares safe ones, and gives reproducible answers.
 
 use crate::known_designs::{BREAKABLE, GOOD, known, quests};
+use faultline_jobs::JobSource;
 use faultline_scenario::Scenario;
 use faultline_scenario::fault_model::{FaultModel, Kind};
 use faultline_scenario::parse::parse;
@@ -8,7 +9,7 @@ use faultline_scenario::promise::Promise;
 use faultline_search::remedies::{Remedy, remedies};
 use faultline_search::rig::{Done, Job, Rig};
 use faultline_search::setup::{SearchSetup, end_ms};
-use faultline_search::{Pass, Search, SearchRequest, find, judge, threads};
+use faultline_search::{Pass, Search, SearchRequest, find, judge};
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
@@ -54,7 +55,7 @@ fn good_designs_hold(pass: Pass, guesses: u32) {
         let title = request.scenario.title.clone();
         let mut search =
             Search::new(SearchRequest { schedules: guesses, pass, ..request }).expect("it can be searched");
-        threads::finish(&mut search, std::thread::available_parallelism().map_or(1, usize::from), &mut ());
+        faultline_jobs::finish(&mut search, std::thread::available_parallelism().map_or(1, usize::from));
         let finding = search.finding();
         let schedules = guesses + finding.single_faults.as_ref().map_or(0, |pass| pass.planned);
         println!("{title}: {}", finding.sentence());

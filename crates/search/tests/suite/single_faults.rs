@@ -3,9 +3,10 @@
 //! `tests/search/planted.json` has designs that hold, and one classic mistake for each.
 
 use crate::known_designs::known;
+use faultline_jobs::JobSource;
 use faultline_scenario::fault_model::{FaultModel, Kind};
 use faultline_search::rig::{Job, Rig};
-use faultline_search::{Attack, Finding, Pass, Search, SearchRequest, SerialSearch, find, threads};
+use faultline_search::{Attack, Finding, Pass, Search, SearchRequest, SerialSearch, find};
 use serde_json::{Value, from_value, json};
 
 const PLANTED: &str = include_str!("../../../../tests/search/planted.json");
@@ -161,8 +162,8 @@ fn a_limit_either_caps_the_pass_or_counts_the_guesses_after_it() {
 #[test]
 fn the_answer_is_the_same_with_more_threads_and_after_a_limit_is_raised() {
     let mut search = Search::new(one_server(Pass::WithinLimit, 2)).expect("it can be searched");
-    threads::finish(&mut search, 3, &mut ());
+    faultline_jobs::finish(&mut search, 3);
     search.allow_more(10);
-    threads::finish(&mut search, 3, &mut ());
+    faultline_jobs::finish(&mut search, 3);
     assert_eq!(search.finding(), find(one_server(Pass::WithinLimit, 12)).expect("it can be searched"));
 }

@@ -80,6 +80,7 @@ fn draw_scenario(seed: u64) -> Scenario {
             ..NetworkSection::default()
         },
         workload: WorkloadSection {
+            sample_rows: None,
             shard_key: None,
             clients: 1 + dice.below(8),
             rate_per_s: 1.0,

@@ -175,7 +175,7 @@ fn a_design_whose_replica_falls_behind_keeps_no_target() {
             1,
             0,
         );
-        let missed = faultline_sweep::target::Target::default().misses(&measured.expect("valid"));
+        let missed = faultline_judge::sizing::Target::default().misses(&measured.expect("valid"));
         assert_eq!(missed.len(), misses, "with {appliers} appliers: {missed:?}");
     }
 }

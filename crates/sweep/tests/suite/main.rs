@@ -4,4 +4,3 @@ mod forecast;
 mod right_size;
 mod sample_knobs;
 mod settings;
-mod sweep;

@@ -8,7 +8,7 @@ use crate::command_line::breaking::model_named;
 use crate::command_line::harden::{as_json, fixed};
 use crate::command_line::right_size::cluster_of;
 use crate::command_line::sweep::jobs;
-use faultline_harden::{Hardening, Request, Step, default_promises, threads};
+use faultline_harden::{Hardening, Request, Step, default_promises};
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde_json::Value;
@@ -54,9 +54,9 @@ impl Tool for HardenDesign {
                 work.if_time_is_up(work.answer(partial));
             }
         };
-        threads::finish(&mut hardening, jobs(), &mut follow);
+        faultline_jobs::finish_with(&mut hardening, jobs(), &mut follow);
         hardening.make_it_hold(Vec::new());
-        threads::finish(&mut hardening, jobs(), &mut follow);
+        faultline_jobs::finish_with(&mut hardening, jobs(), &mut follow);
         let mut answer = answer(&hardening);
         if let Some(fixed) = fixed(&hardening) {
             let mut names = named(&run_of(fixed), work)?;

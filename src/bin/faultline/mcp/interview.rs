@@ -9,7 +9,7 @@ use faultline_interview::comparison::Comparison;
 use faultline_interview::durations::Durations;
 use faultline_interview::question::{Case, Choice, Decision, DeepDive, Estimate, Question, Topic};
 use faultline_interview::review::Review;
-use faultline_interview::work::Results;
+use faultline_judge::work::Results;
 use faultline_scenario::error::UnknownName;
 use rmcp::model::{GetPromptRequestParams, GetPromptResult, Prompt, PromptArgument, PromptMessage, Role};
 use schemars::JsonSchema;

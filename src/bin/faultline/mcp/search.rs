@@ -7,9 +7,9 @@ use super::tools::Tool;
 use crate::command_line::breaking::{limited, model_named, weigh};
 use crate::command_line::right_size::cluster_of;
 use crate::command_line::sweep::jobs;
+use faultline_jobs::{Follower, JobSource};
 use faultline_search::remedies::Weighed;
 use faultline_search::rig::{Done, Job};
-use faultline_search::threads::{self, Follower};
 use faultline_search::{SCHEDULES_MAX, Search, SearchRequest, likely_promise};
 use faultline_session::link::ShareLink;
 use schemars::JsonSchema;
@@ -50,7 +50,7 @@ impl Tool for FindBreak {
     fn call(self, work: &mut CallContext) -> Outcome {
         let wants_remedies = self.remedies;
         let mut search = Search::new(self.quest(work)?)?;
-        threads::finish(&mut search, jobs(), work);
+        faultline_jobs::finish_with(&mut search, jobs(), work);
         let finding = search.finding();
         let mut answer = search_status(&search);
         let Some(broken) = &finding.broken else { return work.answer(answer) };
@@ -90,7 +90,7 @@ impl FindBreak {
     }
 }
 
-impl Follower for CallContext {
+impl Follower<Search> for CallContext {
     fn hear(&mut self, search: &Search, _: &Job, _: &Done) {
         let missing = if search.has_found() {
             "the fewest faults were not found"

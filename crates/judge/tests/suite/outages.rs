@@ -1,6 +1,7 @@
 //! An outage's goal judges the run that is shown, and says which change the task forbids.
 
-use faultline_challenge::outage::{Outcome, judge};
+use faultline_judge::Verdict;
+use faultline_judge::outage::judge;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::parse;
 use faultline_session::Session;
@@ -14,7 +15,7 @@ fn read(path: &str) -> Value {
 }
 
 /// Judges one design of an outage after edits, each a JSON pointer with its new value. Also returns the report.
-fn judged(name: &str, design: usize, edits: &[(&str, Value)]) -> (Outcome, String, Value) {
+fn judged(name: &str, design: usize, edits: &[(&str, Value)]) -> (Verdict, String, Value) {
     let story =
         read("outages.json").as_array().unwrap().iter().find(|story| story["name"] == name).unwrap().clone();
     let original = read(&format!("scenarios/{name}.json"));
@@ -43,7 +44,7 @@ fn the_goal_gives_the_share_that_the_headline_gives() {
         let share = report["clusters"][0]["answered_share"].as_f64().unwrap();
         assert_eq!(
             (outcome, said),
-            (Outcome::Missed, format!("As it was misses the goal: {:.0} % are answered.", share * 100.0))
+            (Verdict::Broken, format!("As it was misses the goal: {:.0} % are answered.", share * 100.0))
         );
     }
 }
@@ -52,7 +53,7 @@ fn the_goal_gives_the_share_that_the_headline_gives() {
 fn the_fix_meets_the_goal() {
     for name in ["gocardless-2015", "github-2018", "gitlab-2017", "twilio-2013"] {
         let (outcome, said, _) = judged(name, 1, &[]);
-        assert_eq!(outcome, Outcome::Met, "{name}: {said}");
+        assert_eq!(outcome, Verdict::Kept, "{name}: {said}");
     }
 }
 
@@ -76,6 +77,6 @@ fn a_run_that_is_no_longer_the_outage_misses_the_goal_with_the_reason() {
         ("slack-2016", "/duration_ms", json!(9_000), "shorter than the outage"),
     ] {
         let (outcome, said, _) = judged(name, 0, &[(pointer, value)]);
-        assert!(outcome == Outcome::Missed && said.contains(reason), "{name}, {pointer}: {said}");
+        assert!(outcome == Verdict::Broken && said.contains(reason), "{name}, {pointer}: {said}");
     }
 }

@@ -1,4 +1,4 @@
-//! The rules for what a player may change, in a challenge or an interview.
+//! The rules for what a player may change, in a level, a challenge or an interview.
 //!
 //! The player decides what is built: parts, wires, settings, machines and their placement. The world is the
 //! same for everybody: traffic, faults, network, prices and the users' locations. So are each part's *facts*,
@@ -11,8 +11,9 @@
 
 use faultline_scenario::design::{Content, Design};
 use faultline_scenario::document::read;
-use faultline_scenario::names::{CLIENT, seats, zone_of};
-use faultline_scenario::parse::from_tree;
+use faultline_scenario::draft::as_on_board;
+use faultline_scenario::names::{CLIENT, node_names, seats, zone_of};
+use faultline_scenario::parse::{from_tree, tree_of};
 use faultline_scenario::schema::{ClusterSection, DesignSection, PartSection, SCENARIO_VERSION};
 use faultline_scenario::{Scenario, ScenarioError};
 use serde_json::{Map, Value, json};
@@ -63,7 +64,30 @@ pub fn merged(design: &Value, difference: &Value) -> Value {
     fields.into()
 }
 
-/// The constraints on a player's design. The fields mirror those of a [`Challenge`](super::file::Challenge).
+/// Extracts the design from a player's file: a scenario with one design, an object with a `design`, or a bare
+/// design.
+pub fn design_in(text: &str) -> Result<Value, ScenarioError> {
+    let tree = tree_of(text).map_err(|error| error.in_file("design"))?;
+    // If there is an unfinished draft, it is the attempt, not the last design that ran.
+    let tree = as_on_board(&tree);
+    let found = match &tree["clusters"] {
+        Value::Array(clusters) if clusters.len() == 1 => &clusters[0]["design"],
+        Value::Array(clusters) => {
+            let problem = format!("has {} entries; an attempt is one design: leave one", clusters.len());
+            return Err(ScenarioError::wrong("clusters", problem));
+        }
+        _ if tree["design"].is_object() => &tree["design"],
+        _ => &tree,
+    };
+    if found["parts"].is_object() {
+        return Ok(found.clone());
+    }
+    let problem =
+        "holds no design; it must have `parts` and `wires`, by themselves or in a scenario's `clusters`";
+    Err(ScenarioError::wrong("design", problem))
+}
+
+/// The constraints on a player's design. The fields mirror those of a challenge's file.
 pub struct Rules<'a> {
     pub name: &'a str,
     pub title: &'a str,
@@ -75,7 +99,7 @@ pub struct Rules<'a> {
 impl Rules<'_> {
     /// Checks a design against the rules, and returns its scenario without faults.
     pub fn admit(&self, design: &Value) -> Result<Scenario, ScenarioError> {
-        let calm = self.scenario(design, 1, &[])?;
+        let calm = self.scenario(design, 1, &[], 0)?;
         let ClusterSection::Design(drawn) = &calm.clusters[0] else { unreachable!("it was put there") };
         self.same_facts(drawn).map_err(of_player)?;
         let built = Design::of(&calm.clusters[0]);
@@ -84,9 +108,21 @@ impl Rules<'_> {
         Ok(calm)
     }
 
-    /// Builds the scenario that runs a design in the challenge's fixed environment, without checking the
-    /// rules.
-    pub fn scenario(&self, design: &Value, seed: u64, faults: &[Value]) -> Result<Scenario, ScenarioError> {
+    /// Builds the scenario that runs a design in the task's world, without checking the rules. Of several nodes that a
+    /// fault's wildcard matches, `run` chooses one.
+    pub fn scenario(
+        &self,
+        design: &Value,
+        seed: u64,
+        faults: &[Value],
+        run: usize,
+    ) -> Result<Scenario, ScenarioError> {
+        let mut faults = Value::from(faults);
+        if faults.to_string().contains("\"*") {
+            let calm = self.scenario(design, seed, &[], run)?;
+            let names = node_names(&Design::of(&calm.clusters[0]), &calm.workload);
+            name_nodes(&mut faults, &Vec::from_iter(names.into_iter().map(|(name, _)| name)), run);
+        }
         let mut tree = self.world.clone();
         let own = json!({
             "version": SCENARIO_VERSION, "name": self.name, "title": self.title, "seed": seed,
@@ -246,4 +282,31 @@ fn cores_of(machine_type: &str) -> Option<u64> {
         "xlarge" => Some(4),
         size => size.strip_suffix("xlarge")?.parse::<u64>().ok()?.checked_mul(4),
     }
+}
+
+/// Replaces wildcard node names (`*-…`) in a fault with one of the player's nodes. If several match, each run
+/// picks a different one, so a design must survive the loss of each. If none matches, a non-existent name
+/// makes the fault a no-op.
+fn name_nodes(fault: &mut Value, names: &[String], run: usize) {
+    match fault {
+        Value::Array(entries) => {
+            let endings: Vec<String> = entries.iter().filter_map(ending).map(str::to_string).collect();
+            entries.retain(|entry| ending(entry).is_none());
+            if let Some(first) = endings.first() {
+                let fits = |name: &&String| endings.iter().any(|ending| name.ends_with(ending));
+                let fits: Vec<&String> = names.iter().filter(fits).collect();
+                let hit =
+                    if fits.is_empty() { format!("gone{first}") } else { fits[run % fits.len()].clone() };
+                entries.push(hit.into());
+            }
+            entries.iter_mut().for_each(|entry| name_nodes(entry, names, run));
+        }
+        Value::Object(fields) => fields.values_mut().for_each(|field| name_nodes(field, names, run)),
+        _ => {}
+    }
+}
+
+/// Returns the suffix of a wildcard node name, or `None` if the entry has no wildcard.
+fn ending(entry: &Value) -> Option<&str> {
+    entry.as_str()?.strip_prefix('*')
 }

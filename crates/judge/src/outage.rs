@@ -3,18 +3,12 @@
 //! The user can change anything in that scenario. A run that passes the checks meets the goal only if it is still the
 //! outage: with its traffic and its faults, and within the task's limits.
 
+use crate::Verdict;
+use crate::changes::changed_world;
 use faultline_scenario::Scenario;
-use faultline_scenario::schema::WorkloadSection;
 use faultline_session::answers::percent;
 use faultline_texts::{name, text};
 use serde_json::Value;
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Outcome {
-    Met,
-    Missed,
-    Undecided,
-}
 
 /// Judges one design of the scenario `shown`, and returns the outcome with a sentence. `report` is the JSON report of that
 /// scenario's run, `original` is the bundled scenario, and `story` is the outage's entry of `static/outages.json`.
@@ -24,7 +18,7 @@ pub fn judge(
     shown: &Scenario,
     report: &Value,
     cluster: usize,
-) -> (Outcome, String) {
+) -> (Verdict, String) {
     let own = &report["clusters"][cluster];
     let design = name(own["name"].as_str().unwrap_or_default());
     let checks = Vec::from_iter(items(&report["checks"]).filter(|check| check["cluster"] == own["name"]));
@@ -37,17 +31,17 @@ pub fn judge(
             Some(_) => text!("outage.goal.missed-by-kind", design),
             None => text!("outage.goal.missed", design),
         };
-        (Outcome::Missed, said)
+        (Verdict::Broken, said)
     } else if items(&report["faults"]).any(|fault| fault["has_target"] == false) {
-        (Outcome::Undecided, text!("outage.goal.no-target", design))
+        (Verdict::Undecided, text!("outage.goal.no-target", design))
     } else if let Some(change) = forbidden_change(story, original, shown, cluster) {
-        (Outcome::Missed, text!("outage.goal.forbidden", design, change))
+        (Verdict::Broken, text!("outage.goal.forbidden", design, change))
     } else if let Some(change) = too_few_answers(story, own) {
-        (Outcome::Missed, text!("outage.goal.forbidden", design, change))
+        (Verdict::Broken, text!("outage.goal.forbidden", design, change))
     } else if !checks.is_empty() && checks.iter().all(|check| check["verdict"] == "kept") {
-        (Outcome::Met, text!("outage.goal.met", design))
+        (Verdict::Kept, text!("outage.goal.met", design))
     } else {
-        (Outcome::Undecided, text!("outage.goal.undecided", design))
+        (Verdict::Undecided, text!("outage.goal.undecided", design))
     }
 }
 
@@ -64,24 +58,6 @@ fn too_few_answers(story: &Value, figures: &Value) -> Option<String> {
 
 /// Names the first change that the task does not allow.
 fn forbidden_change(story: &Value, original: &Scenario, shown: &Scenario, cluster: usize) -> Option<String> {
-    let (before, now) = (&original.workload, &shown.workload);
-    // How long and for how many requests clients wait is part of the design.
-    let WorkloadSection { timeout_ms, in_flight_max, rate_per_s, .. } = *before;
-    let traffic = WorkloadSection { timeout_ms, in_flight_max, rate_per_s, ..now.clone() };
-    let changes = [
-        (now.rate_per_s < before.rate_per_s, text!("outage.changed.load", rate = before.rate_per_s)),
-        (traffic != *before, text!("outage.changed.traffic").to_string()),
-        (
-            original.faults.iter().any(|fault| !shown.faults.contains(fault)),
-            text!("outage.changed.faults").to_string(),
-        ),
-        (shown.duration_ms < original.duration_ms, text!("outage.changed.duration").to_string()),
-        (
-            (&shown.network, &shown.zones, &shown.regions)
-                != (&original.network, &original.zones, &original.regions),
-            text!("outage.changed.network").to_string(),
-        ),
-    ];
     let sections = |scenario: &Scenario, cluster: usize| {
         let design = serde_json::to_value(scenario.clusters.get(cluster)).unwrap_or_default();
         let parts = design["design"]["parts"].as_object().into_iter().flatten();
@@ -110,6 +86,5 @@ fn forbidden_change(story: &Value, original: &Scenario, shown: &Scenario, cluste
     if online(shown, cluster).into_iter().zip(online(original, 0)).any(|(now, before)| now < before) {
         return Some(text!("outage.changed.traffic").to_string());
     }
-    let change = changes.into_iter().find_map(|(is_changed, change)| is_changed.then_some(change));
-    change.or_else(|| items(&story["no_larger"]).find_map(exceeded))
+    changed_world(original, shown).or_else(|| items(&story["no_larger"]).find_map(exceeded))
 }

@@ -1,6 +1,6 @@
-//! Sweeps: the same rows in the same order whatever runs them, in one go, in slices or after an interruption.
+//! Results arrive in order, however many threads compute them.
 
-use faultline_sweep::pool;
+use faultline_jobs::pool;
 use std::sync::Mutex;
 
 #[test]
