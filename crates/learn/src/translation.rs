@@ -230,6 +230,11 @@ pub fn sources(read: &dyn Fn(&str) -> Option<String>) -> Vec<Source> {
     for file in listed("scenarios") {
         collect_names("clusters", &tree(&format!("static/scenarios/{file}"))["clusters"], &mut all);
     }
+    for level in listed("campaign").iter().map(|file| tree(&format!("static/campaign/{file}"))) {
+        ["design", "begins", "solutions"]
+            .into_iter()
+            .for_each(|field| collect_names(field, &level[field], &mut all));
+    }
     for file in listed("lessons") {
         let Some(text) = read(&format!("static/lessons/{file}")) else { continue };
         let lesson = Lesson::parse(&text).ok();
