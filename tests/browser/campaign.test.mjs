@@ -84,3 +84,16 @@ test("a level is won on a phone, and an unknown one leads to the list", long, as
   await opened.page.getByRole("link", { name: /^Play level 2/ }).waitFor();
   await opened.close();
 });
+
+test("an edit during a test gets the verdict of the new design", async () => {
+  const opened = await open("campaign/the-first-upload");
+  const { page } = opened;
+  await partIn(page, "Service").click();
+  const side = page.locator(".board-part");
+  await button(side, "More").click();
+  await button(page, "Test my design").click();
+  await button(side, "More").click();
+  await page.locator(".level-goals").getByText("$348").waitFor();
+  opened.assertNoProblems();
+  await opened.close();
+});

@@ -142,6 +142,11 @@ impl Results {
         !before.is_empty()
     }
 
+    /// Frees all results. Unlike a new cache, it issues no ticket again that a running job still has.
+    pub fn clear(&mut self) {
+        (self.reports, self.findings) = Default::default();
+    }
+
     /// Returns the total number of runs so far, including those inside finished searches.
     pub fn runs(&self) -> usize {
         let searched = self.findings.values().map(|finding| 1 + finding.schedules + finding.shrink_runs);

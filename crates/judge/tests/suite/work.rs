@@ -38,3 +38,17 @@ fn runs_and_searches_give_the_same_in_any_order_and_after_a_cancellation() {
     results.want(&[search, run]);
     assert!(results.is_over(), "nothing is run twice");
 }
+
+#[test]
+fn a_job_that_outlives_the_results_is_not_taken_for_a_later_one() {
+    let [old, new] = [1, 2].map(|seed| scenario(seed, &json!({}), &json!({})));
+    let mut results = Results::default();
+    let mut work = results.new_worker()();
+    results.want(&[results.measurements(&old).unwrap_err()]);
+    let (ticket, job) = results.take().unwrap();
+    results.clear();
+    assert!(results.want(&[results.measurements(&new).unwrap_err()]), "its worker has to be stopped");
+    results.take().unwrap();
+    results.hear(ticket, work(&job));
+    assert!(results.measurements(&new).is_err());
+}

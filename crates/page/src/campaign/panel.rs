@@ -34,7 +34,7 @@ pub struct Panel {
     /// Whether that run is the level's own, apart from further designs.
     pub(super) is_own_run: bool,
     pub(super) has_further_designs: bool,
-    pub(super) scope: Scope,
+    scope: Scope,
     /// The error says why the design is not judged.
     pub(super) attempt: Result<Attempt, String>,
     pub(super) standing: Standing,
@@ -109,9 +109,15 @@ impl Panel {
         let is_new = comparable(&self.opened, &design) != comparable(&self.opened, &self.design);
         self.design = design;
         if is_new {
-            RESULTS.take();
-            self.begin(Scope::Own, props);
+            RESULTS.with_borrow_mut(|results| results.clear());
+            // A test that is pressed right after an edit begins before the worker has described that edit.
+            self.begin(if self.is_testing() { self.scope } else { Scope::Own }, props);
         }
+    }
+
+    /// Returns whether the runs that decide a win are under way.
+    pub(super) fn is_testing(&self) -> bool {
+        self.scope > Scope::Own && self.standing.verdict.is_none() && !self.standing.pending.is_empty()
     }
 
     fn begin(&mut self, scope: Scope, props: &LevelPanel) {

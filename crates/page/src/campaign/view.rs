@@ -7,7 +7,7 @@ use crate::app::{Message, Popup};
 use crate::icon::icon;
 use crate::judging::{Working, mark};
 use crate::playground::Question;
-use faultline_campaign::attempt::{EarlierGoal, Scope, search_goal};
+use faultline_campaign::attempt::{EarlierGoal, search_goal};
 use faultline_campaign::level::{BUDGET, LevelKind};
 use faultline_judge::Verdict;
 use faultline_judge::goal::{Goal, Judged};
@@ -83,11 +83,8 @@ impl Panel {
         if !failed.is_empty() {
             return failed.into_iter().map(|earlier| self.failed(earlier)).collect();
         }
-        let note = if self.scope == Scope::Own {
-            text!("campaign.earlier.untested")
-        } else {
-            text!("campaign.testing")
-        };
+        let note =
+            if self.is_testing() { text!("campaign.testing") } else { text!("campaign.earlier.untested") };
         let verdict = standing.verdict.map(|_| Verdict::Kept);
         row(verdict, label, html! { if verdict.is_none() { { note } } })
     }
@@ -113,7 +110,7 @@ impl Panel {
 
     fn actions(&self, props: &LevelPanel, act: &Callback<Act>) -> Html {
         let (level, standing) = (self.opened.stage.level(), &self.standing);
-        let is_testing = self.scope > Scope::Own && !standing.pending.is_empty();
+        let is_testing = self.is_testing();
         let status = match standing.verdict {
             _ if props.running.has_draft() => text!("room.board-refused"),
             _ if !self.is_own_run => text!("campaign.other-run"),

@@ -71,7 +71,7 @@ impl Component for Panel {
             (Act::Judge, Some(challenge)) => {
                 self.judged = Rc::clone(&context.props().running.text);
                 (self.verdict, self.failure) = (None, None);
-                RESULTS.take();
+                RESULTS.with_borrow_mut(|results| results.clear());
                 let scenarios = design_in(&self.judged).and_then(|design| challenge.scenarios(&design));
                 let begun = scenarios.map(|scenarios| self.scenarios = scenarios).and_then(|()| self.judge());
                 begun.map_err(|error| crate::board::in_board_words(&error.to_string(), &self.judged))

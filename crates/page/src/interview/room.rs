@@ -303,7 +303,7 @@ impl Room {
                 self.typed.clear();
                 self.chosen.clear();
                 crate::typed_text::forget_page();
-                RESULTS.take();
+                RESULTS.with_borrow_mut(|results| results.clear());
             }
             (Act::Anew(begins_anew), _) => (self.begins_anew, self.has_moved) = (begins_anew, true),
             (Act::Ask(typed), Some(attempt)) => {
