@@ -17,7 +17,7 @@ use std::fs;
 const SHOP: [&str; 3] = ["shop-opens", "shop-crashes", "shop-grows"];
 
 fn level(name: &str) -> String {
-    root().join(format!("tests/released/levels/{name}.json")).display().to_string()
+    root().join(format!("tests/released/{name}.json")).display().to_string()
 }
 
 fn read(path: &str) -> Value {
@@ -124,7 +124,7 @@ fn the_check_finds_each_flaw_of_a_level() {
     assert!(output.status.success(), "{}", out(&output));
     let scratch = Scratch::new("levels");
     scratch.file("shop-opens.json", fs::read(level("shop-opens")).unwrap());
-    let own = read("tests/released/levels/shop-crashes.json");
+    let own = read("tests/released/shop-crashes.json");
     let flaws = [
         ("/faults", json!([]), 1, "on chain 1, it must fail as it begins"),
         // Two processes suffice only where the level before has left large machines.
@@ -132,7 +132,7 @@ fn the_check_finds_each_flaw_of_a_level() {
             "/solutions/0/edit/each/service/nodes",
             json!(2),
             1,
-            "on chain 1, \"Three processes\" must win, and misses still-fast",
+            "on chain 1, \"Three processes\" must win, and misses answered",
         ),
         ("/solutions/1", own["solutions"][0].clone(), 1, "repeats another solution"),
         ("/mistakes/0/edit/each/service/nodes", json!(2), 1, "\"One large machine\" must miss answered"),
@@ -220,7 +220,10 @@ fn a_design_cannot_win_by_changing_the_task() {
         (tables("-- 1000 values", "-- 1M values"), "-- 1000 values"),
         (tables("note TEXT", "note VARCHAR(2)"), "keep its type, TEXT"),
         (json!({"db": {"database": {"buffer_pool": {"pages": 1_000_000}}}}), "memory of its machine"),
-        (json!({"db": {"database": {"write_service": {"constant_ms": 0.001}}}}), "for everybody"),
+        (
+            json!({"db": {"database": {"write_service": {"lognormal": {"median_ms": 0.001}}}}}),
+            "for everybody",
+        ),
     ];
     for (parts, said) in tricks {
         refused(
@@ -243,7 +246,9 @@ fn homework_is_graded_by_running_the_students_design_again() {
         {"heading": "Play", "items": [{"campaign": "shop-grows"}, {"campaign": LEVELS[0].0}]},
     ]});
     let plan_file = scratch.file("week.json", plan.to_string());
-    let levels = root().join("tests/released/levels").display().to_string();
+    let levels = Scratch::new("teachers-levels");
+    SHOP.iter().for_each(|name| _ = levels.file(&format!("{name}.json"), fs::read(level(name)).unwrap()));
+    let levels = levels.path("");
     let points = |designs: &[(&str, Value)]| {
         let mut submission =
             Submission::new(&Plan::parse(&plan.to_string()).unwrap(), "Ada", "", seed_of("Ada"));

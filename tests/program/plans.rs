@@ -66,10 +66,17 @@ fn every_bundled_plan_names_what_exists_and_two_of_them_have_every_lesson_and_ki
     let index: Value =
         serde_json::from_str(include_str!("../../static/plans/index.json")).expect("it is JSON");
     assert_eq!(PLANS.len(), 8);
+    let main_plans = ["exam-in-three-days", "interview-in-a-week", "course-of-twelve-weeks"];
     for (one, entry) in PLANS.iter().zip(index.as_array().expect("a list")) {
         let plan = bundled(one.name);
+        let mut entry = entry.clone();
+        if let Some(main) = entry.as_object_mut().and_then(|fields| fields.remove("form_of")) {
+            assert!(main_plans.contains(&main.as_str().expect("a name")), "{}", one.name);
+        } else {
+            assert!(main_plans.contains(&one.name), "{}", one.name);
+        }
         assert_eq!(
-            *entry,
+            entry,
             json!({"file": format!("{}.json", plan.name), "title": plan.title, "about": plan.about})
         );
         assert!(plan.exercises(0).iter().all(|one| one.draw.kind.successor().is_none()), "{}", one.name);

@@ -181,6 +181,7 @@ fn plans_follow_what_real_schemas_say() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_run_names_the_scatter_in_its_explanation_and_in_the_trace_of_a_failure() {
     let report = json_of(&["run", "chat-shard-key", "--json"]);
     let failed = |design: usize| {

@@ -189,6 +189,7 @@ fn a_frozen_postgresql_primary_acknowledges_writes_until_its_agent_stops_it() {
 }
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn light_traffic_retention_and_dead_letters_hide_no_loss() {
     for name in ["light-traffic", "short-retention", "dead-letters", "rare-writes"] {
         let flags = ["--promise", "no-acknowledged-write-lost", "--faults", "one-crash"];

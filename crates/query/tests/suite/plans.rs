@@ -15,6 +15,7 @@ CREATE TABLE videos ( -- 40k rows
 CREATE INDEX by_channel ON videos (channel_id);";
 
 #[test]
+#[ignore = "cargo xtask test --long seeds"]
 fn a_scale_keeps_the_rows_that_statements_examine_and_write() {
     let full = data_in(Detail::Most, VIDEOS, Store::HashShards);
     let scaled = data(VIDEOS, Store::HashShards);

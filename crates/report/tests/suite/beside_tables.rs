@@ -26,8 +26,12 @@ fn posts(steps: &[&str]) -> Value {
 
 #[test]
 fn a_request_reads_its_own_write_only_where_the_database_waits_for_it() {
-    let steps =
-        ["INSERT INTO comments VALUES (:id, ?)", "SELECT body FROM comments WHERE id = :id", "REQUIRE ROW"];
+    // In a plain comparison, the parameter would take the key of an initial row.
+    let steps = [
+        "INSERT INTO comments VALUES (:id, ?)",
+        "SELECT body FROM comments WHERE id = :id + 0",
+        "REQUIRE ROW",
+    ];
     let missed = |mut database: Value| {
         (database["replicas"], database["binlog_send_ms"]) = (json!(1), json!(40));
         let operations = report(posts(&steps), site(database), json!([]))["operations"].take();
