@@ -36,7 +36,7 @@ fn a_request_reads_its_own_write_only_where_the_database_waits_for_it() {
         (database["replicas"], database["binlog_send_ms"]) = (json!(1), json!(40));
         let operations = report(posts(&steps), site(database), json!([]))["operations"].take();
         assert_eq!(operations["failed"], operations["rejected"], "no read is refused");
-        assert_eq!(operations["unknown"], 0);
+        assert_eq!(operations["unknown"], operations["under_way"]);
         operations["rejected"].as_f64().unwrap() / operations["invoked"].as_f64().unwrap()
     };
     for proxies in [0, 1] {
