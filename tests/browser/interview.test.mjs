@@ -51,7 +51,7 @@ test("a mock interview shows no judgement until its verdict, and goes on after r
   await page.waitForFunction(() => localStorage["faultline-interview-url-shortener"].includes('"database"'));
   await page.goto(`${settings.url}#/interview`);
   await page.reload();
-  await page.getByRole("listitem").filter({ hasText: "Continue: Draw" }).getByRole("link").click();
+  await page.getByRole("listitem").filter({ hasText: "Continue: Draw" }).getByRole("link").first().click();
   await partIn(page, "Database").waitFor();
   await press("Submit the design");
 

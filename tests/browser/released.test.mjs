@@ -188,7 +188,7 @@ test("a browser's storage has the board, the lesson that is done, and the interv
   await assertLessonIsDone(page);
 
   await page.goto(`${settings.url}#/interview`);
-  await page.getByRole("listitem").filter({ hasText: "Continue: Ask" }).getByRole("link").click();
+  await page.getByRole("listitem").filter({ hasText: "Continue: Ask" }).getByRole("link").first().click();
   const log = page.getByRole("log");
   await log.getByText("200 million clicks").waitFor();
   assert.deepEqual((await log.textContent()).match(/You:/g), ["You:"], "one question was asked");
