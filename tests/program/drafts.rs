@@ -1,16 +1,16 @@
 //! What is drawn and does not run yet is kept in links, files and interviews.
 
 use crate::command_line::{Scratch, error, faultline, out, refused};
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_interview::attempt::Attempt;
 use faultline_interview::question::Question;
 use faultline_judge::rules::design_in;
 use faultline_scenario::draft::{DRAFT_WIRES_MAX, as_on_board};
 use faultline_scenario::{Scenario, parse};
 use faultline_session::Session;
-use faultline_session::driver::Driver;
 use faultline_session::layout::layout;
 use faultline_session::link::ShareLink;
-use faultline_session::protocol::{FromWorker, ToWorker};
 use serde_json::{Value, json};
 
 /// A scenario with a draft, as release 3 keeps it.

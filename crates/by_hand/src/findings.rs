@@ -3,8 +3,8 @@
 use crate::values::{Subject, list};
 use faultline_check::dependencies::{Anomaly, Dependency, Edge};
 use faultline_measure::written::whole;
-use faultline_session::transaction_words::{anomaly_name, is_phantom};
 use faultline_texts::text;
+use faultline_words::transaction_words::{anomaly_name, is_phantom};
 use faultline_workload::operation::OperationId;
 
 /// Maximum number of anomalies that are described for one script.

@@ -5,7 +5,7 @@ use crate::geometry::{Geometry, HEAD, PERSON, Peers, Point, ROW, Rect, Spacing};
 use crate::playback::{Node, Played, Row};
 use faultline_picture::lettering::width_of;
 use faultline_picture::{TEXT_INSET, TEXT_SIZE, TITLE_INSET};
-use faultline_session::titles::capitalised;
+use faultline_words::titles::capitalised;
 
 /// The minimum and maximum width of a node's box, in pixels.
 const WIDTHS: Point = (96.0, 250.0);

@@ -9,7 +9,7 @@ use faultline_engine::{SimDuration, SimTime};
 use faultline_session::Session;
 use faultline_session::layout::layout;
 use faultline_session::state::Mark;
-use faultline_session::titles::Titles;
+use faultline_words::titles::Titles;
 
 /// How long the replay continues after the violation, to show replication messages that arrive too late.
 const AFTERWARDS: SimDuration = SimDuration::from_ms(200);

@@ -8,7 +8,7 @@ use faultline_markup::{self as markup, Element, element};
 use faultline_picture::marks::{ICON, part_icon, path, rounded, text_at};
 use faultline_picture::{CROWN, PADLOCK, TEXT_INSET, TITLE_BASELINE, TITLE_INSET};
 use faultline_scenario::kind::Kind;
-use faultline_session::titles::capitalised;
+use faultline_words::titles::capitalised;
 
 const INSET: f64 = TEXT_INSET as f64;
 

@@ -18,8 +18,8 @@ use faultline_session::Session;
 use faultline_session::layout::layout;
 use faultline_session::link::ShareLink;
 use faultline_session::run::ScriptPlayer;
-use faultline_session::titles::Titles;
 use faultline_texts::text;
+use faultline_words::titles::Titles;
 use faultline_workload::operation::{Cause, KeyId, OperationKind, Outcome};
 
 /// Maximum number of keys that are shown together. In a script with more keys, a scene shows only the key of

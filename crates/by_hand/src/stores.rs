@@ -11,9 +11,9 @@ use faultline_picture::marks::{colour_class, path, polyline, rounded, text_at};
 use faultline_picture::{Ring, TEXT_SIZE, TRACK_WIDTH};
 use faultline_scenario::names::{MYSQL, RING_NODE};
 use faultline_session::following::turns_of;
-use faultline_session::frame::{ClusterLayout, PartLayout};
-use faultline_session::titles::capitalised;
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, PartLayout};
+use faultline_words::titles::capitalised;
 use serde::{Deserialize, Serialize};
 
 /// The room between a shard's cards and its frame, and the height of its title, in pixels.

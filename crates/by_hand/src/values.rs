@@ -12,8 +12,8 @@ use faultline_report::script::rows_of;
 use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::names::NodeRole;
 use faultline_scenario::script::{Action, Label, Verb};
-use faultline_session::titles::Titles;
 use faultline_texts::{separator, text};
+use faultline_words::titles::Titles;
 use faultline_workload::operation::{Cause, KeyId, Number, OperationId, OperationKind, Outcome};
 
 /// The cluster whose script is being displayed, together with the display names of its nodes.

@@ -14,8 +14,8 @@ pub use sheet::Moment;
 
 use encoder::Encoder;
 use faultline_measure::written::decimals;
-use faultline_session::frame::{ClusterFrame, FaultFrame, Layout};
 use faultline_texts::text;
+use faultline_words::frame::{ClusterFrame, FaultFrame, Layout};
 use sheet::Sheet;
 
 const SECOND_NS: u64 = 1_000_000_000;

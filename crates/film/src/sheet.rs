@@ -7,11 +7,11 @@ use faultline_picture::lettering::{shortened, width_of, wrapped};
 use faultline_picture::marks::{rounded, text_at};
 use faultline_picture::{Cards, Rect, Scene, run_state, shows_nodes};
 use faultline_row_view::RowsView;
-use faultline_session::answers::percent;
-use faultline_session::explanation::Explanation;
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::{Answers, ClusterFrame, FaultFrame, Layout};
 use faultline_texts::{name, separator, text};
+use faultline_words::answers::percent;
+use faultline_words::explanation::Explanation;
+use faultline_words::frame::{Answers, ClusterFrame, FaultFrame, Layout};
 
 const WIDTH: f32 = 960.0;
 const MARGIN: f32 = 12.0;

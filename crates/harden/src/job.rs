@@ -13,9 +13,10 @@ use faultline_search::rig::{self, Rig};
 use faultline_search::setup::SearchSetup;
 use faultline_search::{Schedule, SearchRequest};
 use faultline_session::Session;
-use faultline_session::explanation::{Explanation, causes, effect_name, explanations};
+use faultline_session::frames::explanations;
 use faultline_session::frames::figures;
 use faultline_session::link::ShareLink;
+use faultline_words::explanation::{Explanation, causes, effect_name};
 use serde::{Deserialize, Serialize};
 
 /// Time allowed for a run's initial leader elections, which do not count as false failovers.

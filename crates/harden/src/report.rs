@@ -9,8 +9,8 @@ use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use faultline_search::remedies::difference;
-use faultline_session::explanation::part_title;
 use faultline_texts::text;
+use faultline_words::explanation::part_title;
 
 #[derive(Clone, Debug, Default)]
 pub struct Progress {

@@ -13,8 +13,8 @@ use faultline_scenario::design::{Content, Design};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::{MYSQL, seats};
 use faultline_scenario::requests::statement::Statement;
-use faultline_session::explanation::part_title;
 use faultline_texts::text;
+use faultline_words::explanation::part_title;
 use faultline_workload::steps::Act;
 use serde_json::{Value, json};
 

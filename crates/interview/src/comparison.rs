@@ -6,8 +6,8 @@ use super::grade::Grade;
 use super::review::Review;
 use faultline_scenario::design::{Content, Design, Wire};
 use faultline_scenario::kind::Kind;
-use faultline_session::explanation::part_title;
 use faultline_texts::text;
+use faultline_words::explanation::part_title;
 use serde::Serialize;
 use serde_json::Value;
 

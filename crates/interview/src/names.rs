@@ -4,9 +4,9 @@
 use faultline_scenario::Scenario;
 use faultline_scenario::kind::Kind;
 use faultline_session::Session;
-use faultline_session::frame::Layout;
 use faultline_session::layout::layout;
-use faultline_session::titles::{Titles, part_title};
+use faultline_words::frame::Layout;
+use faultline_words::titles::{Titles, part_title};
 
 pub struct Names {
     layout: Layout,

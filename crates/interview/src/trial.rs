@@ -15,7 +15,7 @@ use faultline_scenario::document::read;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::seats;
 use faultline_search::{Finding, Search, SearchRequest};
-use faultline_session::explanation::Cure;
+use faultline_words::explanation::Cure;
 use serde_json::Value;
 
 pub(crate) enum Trial {

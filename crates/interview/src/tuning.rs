@@ -10,7 +10,7 @@ use super::question::Requirement;
 use super::trial::{Tester, Trial};
 use faultline_judge::work::{Results, Work};
 use faultline_scenario::design::Design;
-use faultline_session::explanation::Cure;
+use faultline_words::explanation::Cure;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

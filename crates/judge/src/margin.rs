@@ -10,7 +10,7 @@ use faultline_measure::recorder::Counts;
 use faultline_report::promises::PromiseStatus;
 use faultline_scenario::promise::Promise;
 use faultline_session::Session;
-use faultline_session::explanation::Names;
+use faultline_words::explanation::Names;
 
 /// A run that uses more than this fraction of a promise's limit is a near miss: another seed could violate
 /// the promise.

@@ -6,8 +6,8 @@
 use crate::Verdict;
 use crate::changes::changed_world;
 use faultline_scenario::Scenario;
-use faultline_session::answers::percent;
 use faultline_texts::{name, text};
+use faultline_words::answers::percent;
 use serde_json::Value;
 
 /// Judges one design of the scenario `shown`, and returns the outcome with a sentence. `report` is the JSON report of that

@@ -5,6 +5,7 @@
 
 mod scripted;
 
+use faultline_driver::driver::{SPEED_MAX, SPEED_MIN};
 use faultline_report::chart::Measure;
 use faultline_scenario::design::Design;
 use faultline_scenario::document::Step;
@@ -16,7 +17,6 @@ use faultline_scenario::parse::{fault_names, from_tree};
 use faultline_scenario::script::Script;
 use faultline_scenario::validate::validate_command;
 use faultline_scenario::{Scenario, ScenarioError};
-use faultline_session::driver::{SPEED_MAX, SPEED_MIN};
 use faultline_sweep::path::{PathError, resolve, set, tree_of, written};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;

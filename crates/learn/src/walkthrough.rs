@@ -12,7 +12,7 @@ use super::mistake::{Mistake, Problem};
 use super::text::{Inline, Text, words};
 use super::trial::Outcome;
 use faultline_report::expression::Expression;
-use faultline_session::answers::{Correctness, correctness};
+use faultline_words::answers::{Correctness, correctness};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 

@@ -5,8 +5,8 @@ use super::cause::{Hidden, Location};
 use super::difficulty::Difficulty;
 use super::harm::Damage;
 use super::monitoring::{Look, Monitoring};
-use faultline_session::frame::Severity;
-use faultline_session::question::Picture;
+use faultline_driver::question::Picture;
+use faultline_words::frame::Severity;
 use serde::{Deserialize, Serialize};
 
 /// Everything that the player is shown about one generated on-call incident.

@@ -245,7 +245,7 @@ fn readings_of_role(run: &ClusterRun, node: NodeId, retries: &mut u64) -> Vec<(M
 fn note_of_role(run: &ClusterRun, node: NodeId) -> Option<String> {
     if let Some(server) = run.node(node).server() {
         return Some(match server.raft {
-            Some(raft) => faultline_session::sql_words::raft_words(raft),
+            Some(raft) => faultline_words::sql_words::raft_words(raft),
             None if server.is_primary => text!("on_call.log.primary", is_alone = server.is_degraded),
             None => text!("on_call.log.replica", takes_copy = server.is_restoring),
         });

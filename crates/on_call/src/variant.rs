@@ -9,6 +9,7 @@ use super::harm::Damage;
 use super::monitoring::{Look, Monitoring};
 use faultline_board::layout::tidy;
 use faultline_cluster::directory::Directory;
+use faultline_driver::question::{Answer, Sight};
 use faultline_engine::SimDuration;
 use faultline_engine::random::mix;
 use faultline_judge::Verdict;
@@ -19,10 +20,9 @@ use faultline_scenario::promise::Promise;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_search::{self as search, Break, Pass, SearchError, SearchRequest};
 use faultline_session::Session;
-use faultline_session::frame::{Evidence, Line, Severity};
 use faultline_session::layout::layout;
-use faultline_session::question::{Answer, Sight};
 use faultline_texts::text;
+use faultline_words::frame::{Evidence, Line, Severity};
 use thiserror::Error;
 
 /// Maximum number of fault schedules that one search tries.

@@ -1,11 +1,11 @@
 //! Executes the jobs of a [`JobSource`] on web workers. They start when there is a job for them, and stop when it is over.
 
 use crate::worker_pool::{WorkerEvent, WorkerPool, cores, pool_size};
+use faultline_driver::protocol::{FromWorker, ToWorker};
+use faultline_driver::question::{Answer, Question};
 use faultline_jobs::JobSource;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_search::{Search, SearchRequest, rig};
-use faultline_session::protocol::{FromWorker, ToWorker};
-use faultline_session::question::{Answer, Question};
 use faultline_texts::text;
 use serde::Serialize;
 use serde::de::DeserializeOwned;

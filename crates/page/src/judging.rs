@@ -3,10 +3,10 @@
 use crate::icon::icon;
 use crate::job_workers::{JobWorkers, Remote, done_in, json_of, search_message};
 use crate::worker_pool::WorkerEvent;
+use faultline_driver::protocol::{FromWorker, ToWorker};
+use faultline_driver::question::Question;
 use faultline_judge::Verdict;
 use faultline_judge::work::{Detail, Done, Job, Results, Work};
-use faultline_session::protocol::{FromWorker, ToWorker};
-use faultline_session::question::Question;
 use std::cell::RefCell;
 use yew::prelude::*;
 

@@ -8,7 +8,7 @@
 //! **To load code later.** Replace `draw(BillPanel { … })` with `later!(panels, BillPanel { … })`. That moves
 //! the view's code, and everything that only it needs, into the part `panels`. A new name creates a new part,
 //! and code shared by two parts gets its own file. A part can have a style sheet (`STYLED` below). It queries
-//! its worker through `crates/session/src/question.rs`, whose messages the initial module forwards as bytes.
+//! its worker through `crates/driver/src/question.rs`, whose messages the initial module forwards as bytes.
 //! A stateful component can be wrapped in a view: see `crates/page/src/faults/form.rs`. For code that is not
 //! a view, put the entry function in `in_later_part!` and await it: see `crates/page/src/sizing/mod.rs` in
 //! the page and `worker/reports.rs` in the worker. Anything that the initial module references elsewhere

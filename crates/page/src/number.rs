@@ -1,7 +1,7 @@
 //! Formats numbers for display, with thousands separators, units and few digits.
 
 use faultline_measure::written::{self, decimals};
-pub use faultline_session::answers::{dollars, milliseconds};
+pub use faultline_words::answers::{dollars, milliseconds};
 
 /// Formats a count with thousands separators: `12,304`.
 pub fn count(value: u64) -> String {

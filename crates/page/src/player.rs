@@ -9,10 +9,11 @@ use super::run::{self, Run};
 use super::shared::Shared;
 use super::theme::Colours;
 use super::worker_link::WorkerLink;
-use faultline_session::driver::{SPEED_MAX, SPEED_MIN};
-use faultline_session::frame::{Frame, Layout};
-use faultline_session::protocol::FromWorker;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::driver::{SPEED_MAX, SPEED_MIN};
+use faultline_driver::protocol::FromWorker;
+use faultline_driver::protocol::ToWorker;
+use faultline_session::frames::Frame;
+use faultline_words::frame::Layout;
 use std::rc::Rc;
 use yew::Callback;
 

@@ -4,15 +4,16 @@ use super::picture::PartitionView;
 use super::shared::Shared;
 use faultline_picture::run_state::{self, CutView};
 use faultline_scenario::fault::FaultSpec;
-use faultline_session::explanation::Explanation;
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::{
-    Bill, BranchFrame, ClusterLayout, FaultFrame, Figures, Frame, Inspector, Layout, Line, MarkFrame,
-    NARRATION_MAX, NodeFrame, PartFrame, SeriesPoint, WireFrame,
-};
-use faultline_session::story::least_missed;
-use faultline_session::titles::{Titles, role_title};
+use faultline_session::frames::Frame;
 use faultline_texts::text;
+use faultline_words::explanation::Explanation;
+use faultline_words::frame::{
+    Bill, BranchFrame, ClusterLayout, FaultFrame, Figures, Inspector, Layout, Line, MarkFrame, NARRATION_MAX,
+    NodeFrame, PartFrame, SeriesPoint, WireFrame,
+};
+use faultline_words::story::least_missed;
+use faultline_words::titles::{Titles, role_title};
 use std::cmp::Reverse;
 use std::collections::VecDeque;
 use std::rc::Rc;

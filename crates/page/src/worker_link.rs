@@ -1,6 +1,6 @@
 //! The page's connection to a simulation worker.
 
-use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use std::cell::RefCell;
 use std::collections::VecDeque;

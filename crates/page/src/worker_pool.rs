@@ -4,8 +4,8 @@
 //! start, which task is next, and what a failure means.
 
 use crate::worker_link::WorkerLink;
-use faultline_session::protocol::FromWorker;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::FromWorker;
+use faultline_driver::protocol::ToWorker;
 use std::cell::Cell;
 use yew::Callback;
 

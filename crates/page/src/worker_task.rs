@@ -1,8 +1,8 @@
 //! A dedicated web worker for one long-running request. The worker stops when its owner is dropped.
 
 use crate::worker_link::WorkerLink;
-use faultline_session::protocol::{FromWorker, ToWorker};
-use faultline_session::question::Question;
+use faultline_driver::protocol::{FromWorker, ToWorker};
+use faultline_driver::question::Question;
 use yew::Callback;
 
 #[derive(Default)]

@@ -12,9 +12,9 @@ use faultline_board::layout::{GAP, Pair, Placed, columns, is_turned, seen, settl
 use faultline_board::routes::{passes_behind, routes};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
-use faultline_session::frame::{ClusterLayout, PartLayout};
-use faultline_session::titles::part_title;
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, PartLayout};
+use faultline_words::titles::part_title;
 
 /// The minimum width of a part's card, and the width at which its name wraps, in pixels.
 const WIDTHS: Pair = (124.0, 156.0);

@@ -9,8 +9,8 @@ use faultline_engine::fault::GROUP_NONE;
 use faultline_scenario::fault::Selector;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::CLIENT;
-use faultline_session::frame::{ClusterLayout, Layout};
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, Layout};
 
 pub const MARK_RADIUS: f32 = 7.0;
 const LABEL_HEIGHT: f32 = 16.0;

@@ -4,9 +4,9 @@ use crate::lettering::width_of;
 use crate::{TEXT_INSET, TEXT_SIZE, TITLE_INSET};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::*;
-use faultline_session::frame::{ClusterLayout, NodeLayout};
-use faultline_session::titles::{capitalised, part_title};
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, NodeLayout};
+use faultline_words::titles::{capitalised, part_title};
 
 /// Minimum widths of a users' card and of other cards, in pixels, so that their usual status lines fit.
 const USERS_WIDTH_MIN: f32 = 80.0;

@@ -7,8 +7,8 @@ use crate::{Card, CardState, Cards, Form, LINE_HEIGHT, Note, Rect, Ring, TEXT_IN
 use faultline_markup::{Element, Node, element};
 use faultline_scenario::kind::Kind;
 use faultline_session::following::{CopyStatus, FollowedKey, KeyCopy, KeyInStore};
-use faultline_session::frame::{ClusterLayout, Condition};
 use faultline_texts::{separator, text};
+use faultline_words::frame::{ClusterLayout, Condition};
 
 /// SVG path data of the speech bubble that marks a node which has heard the rumour, centred on the origin.
 pub(crate) const BUBBLE: &str = "M-3 -4H3Q5 -4 5 -2V0Q5 2 3 2H0L-3 5V2Q-5 2 -5 0V-2Q-5 -4 -3 -4Z";

@@ -10,8 +10,8 @@ use crate::{Cards, Rect, TEXT_SIZE};
 use faultline_board::layout::{Pair, Placed};
 use faultline_board::routes::{label_place, length, passes_behind, point_on};
 use faultline_scenario::meaning::Meaning;
-use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
+use faultline_words::frame::ClusterLayout;
 
 /// A sample text that reserves the width for a wire's rate, so that the label does not jump when the number
 /// changes.

@@ -6,9 +6,9 @@ use crate::{Cards, TEXT_SIZE, grid, lettering, rows, shows_nodes, wires};
 use faultline_board::layout::Pair;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::{CLIENT, RING_NODE};
-use faultline_session::frame::{ClusterLayout, Layout};
-use faultline_session::titles::capitalised;
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, Layout};
+use faultline_words::titles::capitalised;
 
 /// Lays out a diagram of one design's individual nodes. Either all designs of a run get horizontal bands for
 /// zones, of the same heights, or none does.

@@ -70,8 +70,8 @@ pub use wires::{Wire, WireUse};
 
 use faultline_board::layout::{Pair, Placed};
 use faultline_scenario::kind::Kind;
-use faultline_session::frame::{ClusterLayout, Layout};
-use faultline_session::titles::part_title;
+use faultline_words::frame::{ClusterLayout, Layout};
+use faultline_words::titles::part_title;
 
 /// The size of all text, in pixels.
 pub const TEXT_SIZE: f32 = 12.0;

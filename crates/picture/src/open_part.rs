@@ -4,7 +4,7 @@ use crate::folding::{self, Fold};
 use crate::store::{Detail, Store, note_height};
 use crate::{CARD_HEIGHT, Card, Cards, LINE_HEIGHT, Note, Rect, Ring, ShardColumn, Wire, grid, wires};
 use faultline_board::layout::{GAP, Pair};
-use faultline_session::frame::ClusterLayout;
+use faultline_words::frame::ClusterLayout;
 use std::ops::RangeInclusive;
 
 /// The heights at which an open store is tried with cards, and then with ticks, in pixels.

@@ -5,9 +5,9 @@ use crate::{Card, CardState, Tone};
 use faultline_measure::written::whole;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::MYSQL;
-use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, PartFrame, PartLayout};
-use faultline_session::titles::part_title;
 use faultline_texts::{separator, text, title_separator};
+use faultline_words::frame::{ClusterLayout, Condition, NodeFrame, PartFrame, PartLayout};
+use faultline_words::titles::part_title;
 
 /// Finds a part's state in a snapshot of the run. Returns a "not running" state if the run does not have the
 /// part yet.

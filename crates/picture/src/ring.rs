@@ -4,7 +4,7 @@ use crate::routes::curve;
 use crate::{Cards, Form, Wire, WireUse};
 use faultline_board::layout::Pair;
 use faultline_board::routes::passes_behind;
-use faultline_session::frame::{ClusterLayout, LinkUse, NodeFrame};
+use faultline_words::frame::{ClusterLayout, LinkUse, NodeFrame};
 use std::f32::consts::TAU;
 
 pub const TRACK_WIDTH: f32 = 12.0;

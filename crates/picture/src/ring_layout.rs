@@ -10,8 +10,8 @@ use crate::{CARD_HEIGHT, Card, Cards, Form, LINE_HEIGHT, Rect, TEXT_INSET, TEXT_
 use faultline_board::layout::{Pair, Placed};
 use faultline_engine::order::{key_of, places_by};
 use faultline_scenario::kind::Kind;
-use faultline_session::frame::NodeLayout;
-use faultline_session::titles::capitalised;
+use faultline_words::frame::NodeLayout;
+use faultline_words::titles::capitalised;
 use std::f32::consts::TAU;
 
 /// A ring with more nodes has ticks.

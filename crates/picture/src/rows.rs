@@ -7,7 +7,7 @@ use crate::grid::CARD_WIDTH_MAX;
 use crate::{CARD_HEIGHT, Card, Cards, Form, Rect};
 use faultline_board::layout::Pair;
 use faultline_scenario::names::{BACKUP_STORE, CONFIG};
-use faultline_session::frame::ClusterLayout;
+use faultline_words::frame::ClusterLayout;
 
 /// The minimum and maximum gap between two tiers, in pixels. Wires cross each other there.
 const TIER_GAP: Pair = (24.0, 44.0);

@@ -1,9 +1,9 @@
 //! What a picture takes from the frames of a run: changes of the layout, network partitions, and the nodes that sentences
 //! name. The page and films share it.
 
-use faultline_session::explanation::Explanation;
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::{ClusterFrame, ClusterLayout, FaultFrame, Layout};
+use faultline_words::explanation::Explanation;
+use faultline_words::frame::{ClusterFrame, ClusterLayout, FaultFrame, Layout};
 
 /// A fault that strikes more nodes is named by their zone or part.
 const STRUCK_MAX: usize = 3;

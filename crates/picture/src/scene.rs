@@ -4,7 +4,7 @@ use crate::marks;
 use crate::{Card, CardState, Cards, CutMarks, Form};
 use faultline_markup::{Element, Node, element};
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::{ClusterFrame, ClusterLayout};
+use faultline_words::frame::{ClusterFrame, ClusterLayout};
 
 pub struct Scene<'s> {
     pub cards: &'s Cards,

@@ -11,9 +11,9 @@ use faultline_board::layout::{Pair, Placed};
 use faultline_engine::order::places_by;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::SHARD_PROXY;
-use faultline_session::frame::NodeLayout;
-use faultline_session::titles::capitalised;
 use faultline_texts::{text, title_separator};
+use faultline_words::frame::NodeLayout;
+use faultline_words::titles::capitalised;
 
 /// The least width of a card, the width at which it has room for a key, its value and a remark, and the greatest width, in
 /// pixels.

@@ -2,8 +2,8 @@
 
 use crate::marks::path;
 use faultline_markup::{Element, element};
-use faultline_session::frame::Condition;
 use faultline_texts::text;
+use faultline_words::frame::Condition;
 
 /// The badge and label that show a node's health state in the diagram.
 pub struct Sign {

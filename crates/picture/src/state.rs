@@ -3,11 +3,11 @@
 use crate::lettering::{REGULAR, shortened, width_of, wrapped};
 use crate::{Card, Form, TEXT_INSET, TEXT_SIZE};
 use faultline_scenario::names::{CLIENT, CONFIG, MYSQL, RING_NODE};
-use faultline_session::answers::percent;
 use faultline_session::following::CopyStatus;
-use faultline_session::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout, PartFrame};
-use faultline_session::titles::capitalised;
 use faultline_texts::{separator, text, title_separator};
+use faultline_words::answers::percent;
+use faultline_words::frame::{ClusterLayout, Condition, NodeFrame, NodeLayout, PartFrame};
+use faultline_words::titles::capitalised;
 
 /// Number of steps of a utilization bar. Rounding to steps means that a card is redrawn only when it looks
 /// different.
@@ -265,7 +265,7 @@ fn load(nodes: &[Node]) -> f32 {
 }
 
 fn busy(nodes: &[Node]) -> String {
-    faultline_session::conditions::busy(load(nodes))
+    faultline_words::conditions::busy(load(nodes))
 }
 
 /// Fits as many clauses of a status as possible into a card's lines. Only the first clause is ever wrapped or

@@ -8,7 +8,7 @@ use crate::{grid, ring_layout, shards};
 use faultline_board::layout::Pair;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::{BACKUP_STORE, CONFIG, MYSQL, RING_NODE, SHARD_PROXY};
-use faultline_session::frame::{ClusterLayout, NodeLayout};
+use faultline_words::frame::{ClusterLayout, NodeLayout};
 
 /// The room that a column of cards takes in front of a store, beyond the width of its cards, in pixels.
 const FRONT_GUTTER: f32 = 44.0;

@@ -3,7 +3,7 @@
 use crate::{Cards, Label};
 use faultline_board::layout::Pair;
 use faultline_scenario::names::*;
-use faultline_session::frame::{ClusterLayout, NodeLayout};
+use faultline_words::frame::{ClusterLayout, NodeLayout};
 
 /// Lines are drawn between all cards of two node roles only up to this many pairs. Beyond that, only the
 /// shortest lines are drawn.

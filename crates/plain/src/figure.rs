@@ -12,11 +12,11 @@ use faultline_scenario::Scenario;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::parse::parse;
 use faultline_session::following::{FollowedKey, Key};
-use faultline_session::frame::{ClusterFrame, Layout};
 use faultline_session::frames::cluster_frame;
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
 use faultline_texts::text;
+use faultline_words::frame::{ClusterFrame, Layout};
 use maud::{Html, html};
 use serde_json::Value;
 

@@ -8,8 +8,8 @@ use crate::site::Site;
 use faultline_learn::lesson::LiveFigure;
 use faultline_learn::outline;
 use faultline_learn::walkthrough::{Step, steps};
-use faultline_session::answers::{dollars, milliseconds, percent};
 use faultline_texts::text;
+use faultline_words::answers::{dollars, milliseconds, percent};
 use maud::{Html, html};
 
 /// The size of a step's picture on a laptop, in CSS pixels.

@@ -8,9 +8,9 @@ use faultline_markup::{Align, columns};
 use faultline_measure::cause::{describe, is_rejection};
 use faultline_measure::written::{decimals, whole};
 use faultline_session::Session;
-use faultline_session::ending::{DesignResult, Ending};
 use faultline_session::frames::ending_of;
 use faultline_texts::text;
+use faultline_words::ending::{DesignResult, Ending};
 use faultline_workload::operation::Cause;
 
 /// Formats the four answers of each design and the explanations, followed by all `tables` or else a short footer.

@@ -7,9 +7,9 @@ use faultline_cluster::blame::Blamed;
 use faultline_cluster::run::ClusterRun;
 use faultline_scenario::promise::Promise;
 use faultline_session::Session;
-use faultline_session::frame::{Evidence, Line};
-use faultline_session::root_cause_words::describe;
 use faultline_texts::text;
+use faultline_words::frame::{Evidence, Line};
+use faultline_words::root_cause_words::describe;
 
 pub struct BrokenPromise {
     pub cluster: usize,

@@ -8,8 +8,8 @@
 //! styles.
 
 use faultline_engine::order::{key_of_signed, places_by};
-use faultline_session::frame::SeriesPoint;
 use faultline_texts::text;
+use faultline_words::frame::SeriesPoint;
 use plotters::coord::Shift;
 use plotters::coord::types::RangedCoordf64;
 use plotters::prelude::*;

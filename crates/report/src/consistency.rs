@@ -3,7 +3,7 @@
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
 use faultline_ledger::loss::{Loss, LossCause};
-use faultline_session::loss_words;
+use faultline_words::loss_words;
 use serde::Serialize;
 
 /// Acknowledged writes that were lost at one node for one cause, at once or in close succession.

@@ -13,10 +13,10 @@ use faultline_measure::written::whole;
 use faultline_ring::row::Row;
 use faultline_scenario::fault::FaultSpec;
 use faultline_session::Session;
-use faultline_session::frame::FaultFrame;
 use faultline_session::frames::fault_frames;
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_texts::text;
+use faultline_words::frame::FaultFrame;
 
 /// Time that the two sides get to synchronize after a partition heals.
 const SETTLES: SimDuration = SimDuration::from_ms(2_000);

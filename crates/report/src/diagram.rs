@@ -5,8 +5,8 @@ use faultline_board::layout::{room_for, tidy};
 use faultline_markup::escape;
 use faultline_scenario::kind::Shape;
 use faultline_scenario::meaning::Meaning;
-use faultline_session::frame::ClusterLayout;
 use faultline_texts::text;
+use faultline_words::frame::ClusterLayout;
 
 /// The size of a box in draw.io, and the horizontal and vertical gaps between boxes.
 const BOX: (f32, f32) = (160.0, 80.0);

@@ -2,8 +2,9 @@
 
 use faultline_markup::{Align, columns};
 use faultline_session::Session;
-use faultline_session::explanation::{Explanation, Reason, explanations};
+use faultline_session::frames::explanations;
 use faultline_texts::text;
+use faultline_words::explanation::{Explanation, Reason};
 use serde::Serialize;
 
 /// What one fault, or several that overlap, did to one design.

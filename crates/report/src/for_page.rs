@@ -5,9 +5,9 @@
 
 use super::files;
 use super::run_report::{RecordingReport, RunReport};
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_session::Session;
-use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_texts::text;
 
 /// Answers a UI message that requests a report or a report file. Returns `None` for any other message.

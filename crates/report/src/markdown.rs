@@ -5,10 +5,10 @@
 use super::run_report::RunReport;
 use super::table;
 use faultline_session::Session;
-use faultline_session::frame::Severity;
 use faultline_session::frames::ending_of;
-use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
+use faultline_words::frame::Severity;
+use faultline_words::story::{Sentence, names, read};
 use std::fmt::Write;
 
 /// Renders a session's current state and its report as Markdown.
@@ -98,8 +98,8 @@ fn narration(out: &mut String, session: &Session) {
             Severity::Warning => text!("report.watch", what = line.text),
             Severity::Violation => text!("report.violation", what = line.text),
         };
-        let cluster =
-            names(session, &clusters).map_or(String::new(), |names| format!("{}: ", escape(&names)));
+        let cluster = names(session.clusters(), &clusters)
+            .map_or(String::new(), |names| format!("{}: ", escape(&names)));
         format!("{:.3} s {cluster}{}", line.at_ns as f64 / 1e9, emphasised(&what))
     };
     list(out, text!("report.happened"), read(session.narration()).into_iter().map(line));

@@ -9,10 +9,10 @@ use super::table;
 use faultline_markup::escape;
 use faultline_measure::written::whole;
 use faultline_session::Session;
-use faultline_session::frame::Severity;
 use faultline_session::frames::ending_of;
-use faultline_session::story::{Sentence, names, read};
 use faultline_texts::text;
+use faultline_words::frame::Severity;
+use faultline_words::story::{Sentence, names, read};
 use std::fmt::Write;
 
 pub const STYLE: &str = "
@@ -221,8 +221,8 @@ fn narration(out: &mut String, session: &Session) {
             Severity::Warning => " class=\"warning\"",
             Severity::Violation => " class=\"violation\"",
         };
-        let cluster =
-            names(session, &clusters).map_or(String::new(), |names| format!("{}: ", escape(&names)));
+        let cluster = names(session.clusters(), &clusters)
+            .map_or(String::new(), |names| format!("{}: ", escape(&names)));
         let seconds = line.at_ns as f64 / 1e9;
         let _ = writeln!(out, "<li{class}><time>{seconds:.3} s</time> {cluster}{}</li>", strong(&line.text));
     }

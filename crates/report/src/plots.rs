@@ -2,10 +2,10 @@
 
 use super::chart::{self, Chart, ChartCluster, Look, Measure, Rgb};
 use faultline_session::Session;
-use faultline_session::active::BegunFault;
-use faultline_session::frame::SeriesPoint;
 use faultline_session::frames::series;
 use faultline_texts::text;
+use faultline_words::active::BegunFault;
+use faultline_words::frame::SeriesPoint;
 use plotters::prelude::{IntoDrawingArea, SVGBackend};
 
 /// Line colours from Okabe and Ito's palette, darkened for print. The page's light theme uses them too.

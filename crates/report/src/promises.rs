@@ -50,8 +50,8 @@ use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::programs;
 use faultline_scenario::schema::{Scenario, WorkloadSection};
 use faultline_session::schedule::FaultSchedule;
-use faultline_session::transaction_words::{anomaly_name, describe_cycle, row_name};
 use faultline_texts::text;
+use faultline_words::transaction_words::{anomaly_name, describe_cycle, row_name};
 use serde::{Deserialize, Serialize};
 
 /// The result of checking a guarantee, such as "no lost writes", against a run.

@@ -10,17 +10,17 @@ use faultline_check::import;
 use faultline_check::linearizability::HistoryVerdict;
 use faultline_check::linearizability::search::Limits;
 use faultline_check::split::WriteOutcome;
+use faultline_driver::question::{Answer, Picture, Sight};
 use faultline_engine::SimTime;
 use faultline_measure::written::whole;
 use faultline_session::Session;
-use faultline_session::frame::Evidence;
 use faultline_session::layout::layout;
 use faultline_session::lookback::{Stretch, Wanted};
-use faultline_session::question::{Answer, Picture, Sight};
 use faultline_session::sharing;
 use faultline_session::state::Mark;
-use faultline_session::titles::Titles;
 use faultline_texts::text;
+use faultline_words::frame::Evidence;
+use faultline_words::titles::Titles;
 
 /// Maximum number of writes listed for a network partition.
 const LISTED_MAX: usize = 400;

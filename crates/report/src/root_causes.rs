@@ -2,8 +2,8 @@
 
 use faultline_cluster::causes::{Cause, Effect};
 use faultline_cluster::run::ClusterRun;
-use faultline_session::advice::against_failures;
-use faultline_session::explanation::{Names, sentence};
+use faultline_words::advice::against_failures;
+use faultline_words::explanation::{Names, sentence};
 use serde::Serialize;
 
 /// A root cause of failed requests: the node at which their critical path ends. It is a view of a cause of the

@@ -34,9 +34,9 @@ use faultline_scenario::schema::WorkloadSection;
 use faultline_session::Session;
 use faultline_session::behaviour::BEHAVIOUR;
 use faultline_session::bill::{effort, tables};
-use faultline_session::frame::BillTable;
 use faultline_session::frames::fault_frames;
 use faultline_session::sharing;
+use faultline_words::frame::BillTable;
 use faultline_workload::recorded::{Format, Recording, SkippedFor, SkippedLine};
 use serde::{Serialize, Serializer};
 use std::collections::BTreeMap;
@@ -592,7 +592,7 @@ fn cost(cost: Cost, usd_added_by_faults: f64, split: Vec<RoleCost>) -> CostRepor
 fn faults(session: &Session) -> Vec<FaultReport> {
     let ms = |ns: u64| ns as f64 / 1e6;
     let begun = |number: u32| session.state().begun.iter().any(|begun| begun.number == number);
-    let report = |frame: faultline_session::frame::FaultFrame| FaultReport {
+    let report = |frame: faultline_words::frame::FaultFrame| FaultReport {
         begun: begun(frame.number),
         has_target: session
             .script()

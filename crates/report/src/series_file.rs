@@ -5,8 +5,8 @@
 
 use super::csv::line;
 use faultline_session::Session;
-use faultline_session::frame::SeriesPoint;
 use faultline_session::frames::series;
+use faultline_words::frame::SeriesPoint;
 
 type Figure = fn(&SeriesPoint) -> f32;
 

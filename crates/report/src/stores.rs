@@ -8,7 +8,7 @@ use faultline_describe::operation::Wait;
 use faultline_engine::NodeId;
 use faultline_ring::token_ring::coefficient_of_variation;
 use faultline_scenario::kind::Kind;
-use faultline_session::operation_words::{reason, waiting};
+use faultline_words::operation_words::{reason, waiting};
 use serde::Serialize;
 
 /// The figures of one database or ring. Those that the cluster has too mean the same.

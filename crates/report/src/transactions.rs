@@ -2,7 +2,7 @@
 
 use faultline_check::dependencies::{Findings, Pattern};
 use faultline_cluster::run::ClusterRun;
-use faultline_session::transaction_words::{anomaly_name, describe_cycle, is_phantom};
+use faultline_words::transaction_words::{anomaly_name, describe_cycle, is_phantom};
 use faultline_workload::operation::{Cause, Number};
 use serde::Serialize;
 

@@ -1,12 +1,12 @@
 //! The evidence that "Why?" shows for a narration line about lost, waiting or double-counted views.
 
 use super::space_time::svg::seconds;
+use faultline_driver::question::Picture;
 use faultline_measure::written::whole;
 use faultline_session::Session;
-use faultline_session::frame::{Line, Severity};
-use faultline_session::question::Picture;
-use faultline_session::titles::Titles;
 use faultline_texts::text;
+use faultline_words::frame::{Line, Severity};
+use faultline_words::titles::Titles;
 
 /// Builds a picture of what became of the video views, as a bar and a table, with the notable narrated events
 /// up to `line`.

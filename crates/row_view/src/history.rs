@@ -7,8 +7,8 @@ use faultline_cluster::console::Exchange;
 use faultline_cluster::sql_history::RowWrite;
 use faultline_ledger::loss::LossCause;
 use faultline_measure::written::whole;
-use faultline_session::loss_words;
 use faultline_texts::text;
+use faultline_words::loss_words;
 use faultline_workload::operation::OperationId;
 
 /// The number of a row's latest writes that are told.

@@ -1,8 +1,8 @@
 //! Replaces the internal names of nodes in a view with the titles that the picture shows.
 
 use crate::view::{RowsView, StatementState};
-use faultline_session::frame::Layout;
-use faultline_session::titles::Titles;
+use faultline_words::frame::Layout;
+use faultline_words::titles::Titles;
 
 impl RowsView {
     pub fn with_titles(mut self, layout: &Layout) -> RowsView {

@@ -16,11 +16,11 @@ use faultline_quantity::Unit;
 use faultline_report::promises::{PromiseStatus, answered_percent};
 use faultline_scenario::Scenario;
 use faultline_scenario::promise::Promise;
-use faultline_session::advice::against_failures;
-use faultline_session::explanation::Names;
 use faultline_session::measured::measure;
-use faultline_session::root_cause_words::describe;
 use faultline_texts::text;
+use faultline_words::advice::against_failures;
+use faultline_words::explanation::Names;
+use faultline_words::root_cause_words::describe;
 use serde::{Deserialize, Serialize};
 
 /// Number of further fault schedules tried against a proposed fix that survives the original counterexample.

@@ -5,6 +5,7 @@ use super::rig::moment;
 use super::setup::SearchSetup;
 use super::words::steps;
 use super::{Schedule, SingleFaults};
+use faultline_driver::question::Sight;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_quantity::Unit;
 use faultline_report::broken_promise::main_cause;
@@ -19,10 +20,9 @@ use faultline_scenario::limits::SENTENCE_CHARS_MAX;
 use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::{FencingMode, ReplicationMode};
 use faultline_session::Session;
-use faultline_session::frame::Evidence as LineEvidence;
 use faultline_session::link::ShareLink;
-use faultline_session::question::Sight;
 use faultline_texts::text;
+use faultline_words::frame::Evidence as LineEvidence;
 use serde::{Deserialize, Serialize};
 
 /// Number of times that the guarantee is checked during a run, to find when it broke.

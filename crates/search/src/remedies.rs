@@ -14,9 +14,9 @@ use faultline_scenario::promise::Promise;
 use faultline_scenario::requests::statement::Statement;
 use faultline_scenario::validate::validate;
 use faultline_session::Session;
-use faultline_session::explanation::{major_causes, part_title};
 use faultline_session::frames::figures;
 use faultline_texts::text;
+use faultline_words::explanation::{major_causes, part_title};
 use faultline_workload::steps::Act;
 use serde_json::{Value, json};
 

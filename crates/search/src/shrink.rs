@@ -9,6 +9,7 @@
 
 use super::descent::{Descent, smaller_schedules};
 use faultline_check::violation::Broken;
+use faultline_driver::question::Shrinking;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::design::Design;
 use faultline_scenario::fault::ScheduledFault;
@@ -20,7 +21,6 @@ use faultline_scenario::{Scenario, validate::validate};
 use faultline_session::Session;
 use faultline_session::command::{Command, LoggedCommand};
 use faultline_session::link::ShareLink;
-use faultline_session::question::Shrinking;
 use faultline_texts::text;
 
 /// The default and the maximum number of runs for shrinking a scenario.

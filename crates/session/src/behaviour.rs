@@ -3,7 +3,7 @@
 //! A run is a pure function of scenario, seed and commands as long as the simulator stays the same. Once a
 //! mechanism is corrected, the same run behaves differently and has another trace hash, although nothing was
 //! forged. So every saved form of a run records its behaviour version: share links
-//! ([`packed`](super::packed)), submissions and reports. A user who opens a run of another version gets a
+//! ([`packed`](crate::packed)), submissions and reports. A user who opens a run of another version gets a
 //! notice, and sees the run as the current simulator plays it.
 
 use faultline_texts::text;

@@ -3,8 +3,7 @@
 //! The page, the command line and the report's page all show the output of [`tables`], so their words and
 //! numbers agree.
 
-use super::frame::{Bill, BillTable, CostBar, PriceLine};
-use super::run::Session;
+use crate::run::Session;
 use faultline_cluster::run::ClusterRun;
 use faultline_engine::SimTime;
 use faultline_engine::fault::Reach;
@@ -20,6 +19,7 @@ use faultline_scenario::prices::Provenance;
 use faultline_scenario::schema::DatabaseEngine;
 use faultline_service::settings::Stored;
 use faultline_texts::{separator, text};
+use faultline_words::frame::{Bill, BillTable, CostBar, PriceLine};
 
 /// Returns a cluster's bill for the page. `None` if the cluster is not simulated locally.
 pub fn bill(session: &Session, cluster: u8) -> Option<Bill> {
@@ -88,7 +88,7 @@ fn advice(forecast: &Forecast) -> String {
 }
 
 /// Returns the monthly cost in USD of each role that costs anything.
-pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)> {
+pub fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)> {
     let hours = session.prices().hours_per_month;
     let split = if run.is_here() { run.split(session.now()) } else { Vec::new() };
     let paid = split.iter().filter(|role| role.usd_per_hour.total() > 0.0);
@@ -96,7 +96,7 @@ pub(super) fn by_role(session: &Session, run: &ClusterRun) -> Vec<(String, f64)>
 }
 
 /// Turns the `costs` of all clusters into bars on a common scale.
-pub(super) fn bars(session: &Session, costs: Vec<Vec<(String, f64)>>) -> Vec<CostBar> {
+pub fn bars(session: &Session, costs: Vec<Vec<(String, f64)>>) -> Vec<CostBar> {
     let sum = |parts: &[(String, f64)]| parts.iter().map(|(_, usd)| usd).sum::<f64>();
     let dearest = costs.iter().map(|parts| sum(parts)).fold(f64::MIN_POSITIVE, f64::max);
     let bar = |(run, parts): (&ClusterRun, Vec<(String, f64)>)| CostBar {

@@ -7,7 +7,7 @@
 //!
 //! The choice of checkpoints affects how long a rewind takes, never its result.
 
-use super::state::State;
+use crate::state::State;
 use faultline_engine::SimTime;
 use std::rc::Rc;
 
@@ -100,7 +100,7 @@ impl Checkpoints {
         Checkpoints { kept: self.kept[..self.count_until(time)].to_vec(), ..*self }
     }
 
-    pub(crate) fn times(&self) -> impl Iterator<Item = SimTime> + '_ {
+    pub fn times(&self) -> impl Iterator<Item = SimTime> + '_ {
         self.kept.iter().map(|state| state.now)
     }
 

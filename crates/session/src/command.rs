@@ -76,3 +76,24 @@ pub fn still_right(scenario: &Scenario, scheduled: usize, commands: &[LoggedComm
     }
     kept
 }
+
+/// Serializes commands as JSON inside postcard messages. Share links already need the JSON code, and a second
+/// copy for postcard would enlarge the download.
+pub mod as_json {
+    use faultline_scenario::document;
+    use serde::de::{Deserialize, DeserializeOwned, Deserializer, Error};
+    use serde::ser::{Error as _, Serialize, Serializer};
+
+    pub fn serialize<T: Serialize, S: Serializer>(value: &T, serializer: S) -> Result<S::Ok, S::Error> {
+        let json = serde_json::to_string(value).map_err(S::Error::custom)?;
+        serializer.serialize_str(&json)
+    }
+
+    pub fn deserialize<'de, T: DeserializeOwned, D: Deserializer<'de>>(
+        deserializer: D,
+    ) -> Result<T, D::Error> {
+        let json = String::deserialize(deserializer)?;
+        let tree = document::parse_tree(&json).map_err(D::Error::custom)?;
+        document::read(&tree).map_err(D::Error::custom)
+    }
+}

@@ -3,7 +3,6 @@
 //! Everything is read from the nodes' state between two events, so following a key changes no trace hash.
 
 use crate::Session;
-use crate::frame::MessageFrame;
 use crate::frames::message_use;
 use faultline_cluster::placement::{Home, Placement};
 use faultline_cluster::run::ClusterRun;
@@ -11,6 +10,7 @@ use faultline_cluster::script::holdings::{Holding, StorageState};
 use faultline_engine::NodeId;
 use faultline_scenario::fault::FaultSpec;
 use faultline_texts::text;
+use faultline_words::frame::MessageFrame;
 use faultline_workload::operation::KeyId;
 use serde::{Deserialize, Serialize};
 

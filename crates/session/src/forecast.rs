@@ -3,9 +3,8 @@
 //! The first run counts the new rows. Every later one declares larger tables, and is otherwise the same. After some
 //! fixed days, further runs narrow down the day of the first failure.
 
-use super::explanation::{Names, part_title, sentence};
-use super::link::ShareLink;
-use super::run::Session;
+use crate::link::ShareLink;
+use crate::run::Session;
 use faultline_cluster::run::ClusterRun;
 use faultline_describe::status::Space;
 use faultline_quantity::Unit;
@@ -15,6 +14,7 @@ use faultline_scenario::parse::parse;
 use faultline_scenario::schema::{ClusterSection, PartSection};
 use faultline_scenario::tables::has_tables;
 use faultline_texts::text;
+use faultline_words::explanation::{Names, part_title, sentence};
 use serde::{Deserialize, Serialize};
 
 const DAY_S: u64 = 86_400;

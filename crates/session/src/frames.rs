@@ -1,21 +1,12 @@
 //! Builds the frames that the page draws.
+//!
+//! **To add a field to frames.** Each design runs on its own worker (`crates/driver/src/lanes`). A field of
+//! `ClusterFrame` needs no further work. Any other field that depends on the simulation must be merged in
+//! `crates/driver/src/lanes/merge.rs`. Test: `crates/report/tests/suite/lanes.rs` compares whole frames.
 
-use super::activity_words;
-use super::answers::{last_second, lately, share, slower};
-use super::conditions::Conditions;
-use super::copy_figures::CopyFigures;
-use super::ending::{Ending, answered, ended, ending, lost};
-use super::explanation::Names;
-use super::frame::{
-    Answers, ArcKind, BranchFrame, Checked, ClusterFrame, FaultFrame, FaultTouch, Figures,
-    MESSAGES_SHOWN_MAX, MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures,
-    StopFrame,
-};
-use super::layout::{moving_arcs, ring_arcs, shard_labels};
-use super::operation_words;
-use super::run::{Future, Session};
-use super::transaction_figures::TransactionFigures;
-use super::view_figures::ViewFigures;
+use crate::following::FollowedKey;
+use crate::layout::{moving_arcs, ring_arcs, shard_labels};
+use crate::run::{Future, Session};
 use faultline_cluster::message::{CLASS_REQUEST, CLASS_RESPONSE};
 use faultline_cluster::role::Role;
 use faultline_cluster::run::{Bucket, ClusterRun};
@@ -34,6 +25,61 @@ use faultline_scenario::kind::Kind;
 use faultline_service::message::CLASS_OBJECT_REPLY;
 use faultline_sql::message::{CLASS_CONTROL, CLASS_REPLICATION, CLASS_REPLY};
 use faultline_texts::text;
+use faultline_words::activity_words;
+use faultline_words::answers::{last_second, lately, share, slower};
+use faultline_words::conditions::Conditions;
+use faultline_words::copy_figures::CopyFigures;
+use faultline_words::ending::{Ending, answered, ended, ending, lost};
+use faultline_words::explanation::Names;
+use faultline_words::explanation::{Explanation, explain};
+use faultline_words::frame::{
+    Answers, ArcKind, BranchFrame, Checked, ClusterFrame, FaultFrame, FaultTouch, Figures,
+    MESSAGES_SHOWN_MAX, MessageFrame, MessageUse, NodeFrame, PartitionFrame, SeriesPoint, ServiceFigures,
+    StopFrame,
+};
+use faultline_words::frame::{Bill, Inspector, Line, MarkFrame};
+use faultline_words::operation_words;
+use faultline_words::transaction_figures::TransactionFigures;
+use faultline_words::view_figures::ViewFigures;
+use serde::{Deserialize, Serialize};
+
+/// A snapshot of a run at one moment, with everything that the page needs to draw it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Frame {
+    pub time_ns: u64,
+    /// The latest time to which the current branch of the run has been simulated. The timeline can be
+    /// scrubbed from 0 to this time.
+    pub frontier_ns: u64,
+    pub playing: bool,
+    /// The target time of the current fast-forward. `None` if the run is not fast-forwarding.
+    pub leads_to_ns: Option<u64>,
+    pub finished: bool,
+    /// The requested playback speed, in simulated seconds per real second.
+    pub speed: f64,
+    /// The recently achieved playback speed, in simulated seconds per real second.
+    pub reached_speed: f64,
+    pub trace_hash: u64,
+    pub events: u64,
+    pub clusters: Vec<ClusterFrame>,
+    pub faults: Vec<FaultFrame>,
+    pub branches: Vec<BranchFrame>,
+    /// The narration lines that are new or changed since the last update of the page. If `reset` is set, all
+    /// retained lines.
+    pub narration: Vec<Line>,
+    /// The violations found since the last frame. If `reset` is set, all violations.
+    pub marks: Vec<MarkFrame>,
+    /// Index of the first time series bucket in this update. The page keeps the earlier buckets.
+    pub series_from: u32,
+    /// Whether the page must discard its accumulated narration and time series, because the run was rewound
+    /// or loaded.
+    pub reset: bool,
+    pub inspector: Option<Inspector>,
+    pub bill: Option<Box<Bill>>,
+    /// What each fault has done so far, and the followed key in each design. Both are empty unless the driver
+    /// explains its frames.
+    pub explanations: Vec<Explanation>,
+    pub keys: Vec<FollowedKey>,
+}
 
 /// How long a message that the network stopped stays visible.
 const STOPS_SHOWN_FOR: SimDuration = SimDuration::from_ms(400);
@@ -50,12 +96,12 @@ pub fn cluster_frame(
 ) -> ClusterFrame {
     let mut frame = cluster_frame_without_advice(session, run, series_from, labelled);
     if run.is_here() && session.is_over() {
-        super::advice::add_to(&mut frame.figures, run);
+        faultline_words::advice::add_to(&mut frame.figures, run);
     }
     frame
 }
 
-pub(crate) fn cluster_frame_without_advice(
+pub fn cluster_frame_without_advice(
     session: &Session,
     run: &ClusterRun,
     series_from: usize,
@@ -123,7 +169,7 @@ fn series_point(bucket: &Bucket, views: ViewOutcome, length: SimDuration) -> Ser
 pub fn figures(session: &Session, run: &ClusterRun) -> Figures {
     let mut figures = figures_without_advice(session, run);
     if session.is_over() {
-        super::advice::add_to(&mut figures, run);
+        faultline_words::advice::add_to(&mut figures, run);
     }
     figures
 }
@@ -174,7 +220,7 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
         throughput_per_second: throughput,
         sent_per_second: if over { throughput as f32 } else { sent_per_second(run) },
         unanswered_as_told: run.buckets().iter().map(|bucket| bucket.counts.failures()).sum(),
-        usd_added_by_faults: super::bill::added_by_faults(run, now),
+        usd_added_by_faults: crate::bill::added_by_faults(run, now),
         is_cost_with_faults: run.is_cost_with_faults(),
         goodput_per_second: goodput,
         read_latency_ms_p50: quantiles[0],
@@ -186,7 +232,7 @@ fn figures_without_advice(session: &Session, run: &ClusterRun) -> Figures {
         transactions: TransactionFigures::of(run, over),
         copies: CopyFigures::of(run, over),
         delivery: run.deliveries(),
-        rules: crate::rule_figures::Rules::of(session.scenario(), run, over),
+        rules: faultline_words::rule_figures::Rules::of(session.scenario(), run, over),
         writes_waiting: run.writes_waiting(),
         loss_advice: None,
         stale_advice: None,
@@ -333,7 +379,7 @@ fn is_in_conflict(run: &ClusterRun, node: NodeId) -> bool {
 }
 
 /// Returns a label for why a node is down. `None` if the node is up.
-pub(super) fn down_words(body: &Body<Role>) -> Option<&'static str> {
+pub fn down_words(body: &Body<Role>) -> Option<&'static str> {
     body.is_down().then(|| {
         if body.is_switched_off() {
             text!("said.state.switched_off")
@@ -463,13 +509,13 @@ fn branch_frame(session: &Session, future: &Future, current: u32) -> BranchFrame
     let own = future.commands.iter().find(|logged| future.parent.is_none() || logged.at >= future.forked_at);
     let label = match own.map(|logged| &logged.command) {
         None => text!("said.future.as_it_was").to_string(),
-        Some(super::command::Command::Begin { fault, .. }) => fault.describe(),
-        Some(super::command::Command::Sql { text, .. }) => {
+        Some(crate::command::Command::Begin { fault, .. }) => fault.describe(),
+        Some(crate::command::Command::Sql { text, .. }) => {
             const CHARS_MAX: usize = 40;
             let more = text.chars().nth(CHARS_MAX).map(|_| '…');
             text.chars().take(CHARS_MAX).chain(more).collect()
         }
-        Some(super::command::Command::Lift { fault }) => {
+        Some(crate::command::Command::Lift { fault }) => {
             let lifted = session.script().fault(*fault).map(|fault| fault.fault.describe());
             let fault = lifted.unwrap_or_else(|| text!("said.fault.numbered", number = fault));
             text!("said.future.lifted", fault)
@@ -483,4 +529,14 @@ fn branch_frame(session: &Session, future: &Future, current: u32) -> BranchFrame
         current: future.id == current,
         label,
     }
+}
+
+/// Explains a design's run so far; see [`explain`].
+pub fn explanations(session: &Session, cluster: usize) -> Vec<Explanation> {
+    explanations_with(session, cluster, &figures(session, &session.clusters()[cluster]))
+}
+
+/// Like [`explanations`], but reuses the design's figures.
+pub fn explanations_with(session: &Session, cluster: usize, figures: &Figures) -> Vec<Explanation> {
+    explain(session.scenario(), session.clusters(), cluster, figures, session.is_over())
 }

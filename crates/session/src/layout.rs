@@ -1,9 +1,6 @@
 //! Builds the static description of a run, which the page receives once.
 
-use super::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
-use super::run::Session;
-use super::titles::assign_titles;
-use crate::wire_words::wire_scopes;
+use crate::run::Session;
 use faultline_board::Drawing;
 use faultline_cluster::blueprint::Blueprint;
 use faultline_cluster::effective_faults;
@@ -14,13 +11,15 @@ use faultline_ring::view::View;
 use faultline_scenario::design::{Content, Design, Part, Wire};
 use faultline_scenario::draft::Draft;
 use faultline_scenario::kind::Kind;
-use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::{NodeRole, NodeSlot};
 use faultline_scenario::schema::{
     FencingMode, GossipPeers, LevelName, ReadFrom, RegionSection, ReplicationMode, WorkloadSection,
 };
 use faultline_sql::shard_map::ShardMap;
 use faultline_texts::{separator, text};
+use faultline_words::frame::{ClusterLayout, Layout, LinkLayout, LinkUse, NodeLayout, PartLayout};
+use faultline_words::titles::{assign_titles, part_name};
+use faultline_words::wire_words::wire_scopes;
 use std::collections::BTreeMap;
 
 /// Largest ring size for which the picture draws all gossip links of a full mesh.
@@ -150,31 +149,6 @@ fn cluster_layout(session: &Session, run: &ClusterRun, design: &Design) -> Clust
         board.names.iter().map(|given| (given.node.as_str(), given.name.as_str())).collect();
     assign_titles(&mut cluster, &given);
     cluster
-}
-
-impl ClusterLayout {
-    /// Returns the wires that determine the order of parts in the layout, each from the front part to the
-    /// part behind it. Workers come after the log or queue that they read, however the wire is drawn. Wires
-    /// that purge, replicate or requeue count only if no other wire reaches their target.
-    pub fn leading_wires(&self) -> Vec<(u8, u8)> {
-        let kind = |part: u8| self.parts.get(usize::from(part)).and_then(|part| Kind::of(&part.kind));
-        let is_channel = |part: u8| kind(part).is_some_and(Kind::is_channel);
-        let is_source = |(from, to): (u8, u8)| {
-            !self.wires.iter().any(|(tail, head)| *head == from && is_channel(*tail))
-                && self.wires.iter().find(|(tail, head)| *tail == from && is_channel(*head))
-                    == Some(&(from, to))
-        };
-        let way = |(&(from, to), meaning): (&(u8, u8), &Option<Meaning>)| {
-            let is_read = kind(from) == Some(Kind::Workers)
-                && meaning.map_or_else(|| is_source((from, to)), |does| does == Meaning::Reads);
-            let is_aside =
-                matches!(meaning, Some(Meaning::Invalidates | Meaning::Replicates | Meaning::Requeues));
-            (if is_read { (to, from) } else { (from, to) }, is_aside)
-        };
-        let all: Vec<((u8, u8), bool)> = self.wires.iter().zip(&self.wire_meanings).map(way).collect();
-        let is_asked = |part: u8| all.iter().any(|((_, to), is_aside)| *to == part && !is_aside);
-        all.iter().filter(|((_, to), is_aside)| !is_aside || !is_asked(*to)).map(|(way, _)| *way).collect()
-    }
 }
 
 fn node_layout(session: &Session, run: &ClusterRun, node: NodeId) -> NodeLayout {
@@ -308,17 +282,6 @@ fn parts(run: &ClusterRun, design: &Design, workload: &WorkloadSection) -> Vec<P
         why_idle: if idle.contains(&place) { text!("part.passed-by", callers) } else { String::new() },
     });
     parts.collect()
-}
-
-/// Returns a part's name, made distinct if another part of a drawn design has the same title.
-pub(super) fn part_name(design: &Design, part: &Part) -> String {
-    let title = |part: &Part| part.content.kind().name_of(&part.key, part.name());
-    let is_ambiguous = design.parts.iter().any(|other| other.key != part.key && title(other) == title(part));
-    if is_ambiguous && design.system() == "design" {
-        faultline_board::distinct_name(part.content.kind(), &part.key, &title(part))
-    } else {
-        part.name().to_string()
-    }
 }
 
 /// Returns a short description of a cluster: its main settings, or for a drawn design the names of its parts.

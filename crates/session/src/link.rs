@@ -2,15 +2,15 @@
 //!
 //! Scenario, seed and commands fully reproduce a run. A link holds them together with the run's trace hash,
 //! so the recipient can verify that their run is identical, provided that the simulator's
-//! [`behaviour`](super::behaviour) version is the same. [`packed`](super::packed) describes the encoding.
+//! [`behaviour`](crate::behaviour) version is the same. [`packed`](crate::packed) describes the encoding.
 //!
 //! Links are untrusted input. Length, unpacked length, scenario and every command are checked before anything
 //! runs. No input causes a panic or unbounded memory use.
 
-use super::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
-use super::command::{COMMANDS_MAX, Command, LoggedCommand, validate_sql};
-pub use super::packed::{LINK_CHARS_MAX, UNPACKED_BYTES_MAX};
-use super::packed::{Unpacked, VERSION, pack_as_made, unpack};
+use crate::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
+use crate::command::{COMMANDS_MAX, Command, LoggedCommand, validate_sql};
+pub use crate::packed::{LINK_CHARS_MAX, UNPACKED_BYTES_MAX};
+use crate::packed::{Unpacked, VERSION, pack_as_made, unpack};
 use faultline_engine::SimTime;
 use faultline_scenario::document;
 use faultline_scenario::schema::RaftSection;
@@ -155,7 +155,7 @@ impl ShareLink {
     /// Checks that the link's commands are valid, in order and within the run, and that they lift only
     /// existing faults.
     pub fn validate(&self) -> Result<(), LinkError> {
-        let end = super::run::latest_end(&self.scenario);
+        let end = crate::run::latest_end(&self.scenario);
         if let Some(at) = self.at.filter(|at| *at > end) {
             return Err(LinkError::After { at, end });
         }

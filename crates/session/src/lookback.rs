@@ -3,9 +3,9 @@
 //! The replay starts from the nearest checkpoint, and leaves the run itself unchanged. Like any run, it can
 //! advance in steps of any length.
 
-use super::run::Session;
-use super::schedule::FaultSchedule;
-use super::state::State;
+use crate::run::Session;
+use crate::schedule::FaultSchedule;
+use crate::state::State;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::Tap;
 use faultline_engine::SimTime;

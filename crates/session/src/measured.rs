@@ -1,7 +1,7 @@
 //! Runs one cluster to its end and reduces it to a few figures, by which a search for a better design
 //! compares candidates.
 
-use super::run::Session;
+use crate::run::Session;
 use faultline_measure::load::Spare;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_workload::recorded::Recording;

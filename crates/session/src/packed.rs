@@ -8,13 +8,13 @@
 //! version of the link
 //! ```
 //!
-//! The behaviour of the simulator ([`behaviour`](super::behaviour)) stands outside of the JSON, in which the first programs
+//! The behaviour of the simulator ([`behaviour`](crate::behaviour)) stands outside of the JSON, in which the first programs
 //! refuse every field that they do not know. These stop reading where the deflated text ends, and open such a link too.
 //!
 //! Links come from strangers: length and unpacked length are bounded, and no text makes this panic.
 
-use super::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
-use super::link::LinkError;
+use crate::behaviour::{BEHAVIOUR, FIRST_BEHAVIOUR};
+use crate::link::LinkError;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use faultline_engine::random::bytes_hash;

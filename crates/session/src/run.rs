@@ -4,16 +4,15 @@
 //! replays from there. A command given in the past forks a new future, which is a branch of the run. The old
 //! future stays, and the user can switch back to it.
 
-pub(super) mod lane_support;
+pub mod lane_support;
 mod scripted;
 
 pub use scripted::{ScriptPlayer, latest_end};
 
-use super::checkpoints::Checkpoints;
-use super::command::{COMMANDS_MAX, Command, LoggedCommand, validate_sql};
-use super::frame::Line;
-use super::schedule::FaultSchedule;
-use super::state::State;
+use crate::checkpoints::Checkpoints;
+use crate::command::{COMMANDS_MAX, Command, LoggedCommand, validate_sql};
+use crate::schedule::FaultSchedule;
+use crate::state::State;
 use faultline_cluster::message::Control;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::world::traffic;
@@ -26,6 +25,7 @@ use faultline_scenario::promise::Promise;
 use faultline_scenario::schema::{ClusterSection, Scenario};
 use faultline_scenario::validate::{validate, validate_command};
 use faultline_texts::text;
+use faultline_words::frame::Line;
 use faultline_workload::generator::Traffic;
 use faultline_workload::recorded::Recording;
 use std::rc::Rc;
@@ -123,7 +123,7 @@ impl Session {
     }
 
     /// Like [`Session::open`], but does not link the code that plays scripts, and refuses a scenario that has one.
-    pub(crate) fn open_unscripted(
+    pub fn open_unscripted(
         scenario: Scenario,
         seed: Option<u64>,
         commands: Vec<LoggedCommand>,

@@ -1,19 +1,10 @@
 //! The fault schedule of one future: the scenario's faults and the user's commands, in chronological order.
 
-use super::command::{Command, LoggedCommand};
+use crate::command::{Command, LoggedCommand};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::fault::{FaultSpec, ScheduledFault};
+use faultline_words::active::NumberedFault;
 use std::rc::Rc;
-
-/// A scheduled fault, with its number and its times.
-#[derive(Clone, Debug, PartialEq)]
-pub struct NumberedFault {
-    pub number: u32,
-    pub fault: FaultSpec,
-    pub begin: SimTime,
-    /// The time at which the fault will be lifted, if that is known when it begins.
-    pub end: Option<SimTime>,
-}
 
 /// An action of the fault schedule: begin or lift the fault with a given number, or send the statements with a given number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -1,8 +1,8 @@
 //! Converts a run to its share link, and back.
 
-use super::Session;
-use super::behaviour::remark_on;
-use super::link::ShareLink;
+use crate::Session;
+use crate::behaviour::remark_on;
+use crate::link::ShareLink;
 use faultline_scenario::ScenarioError;
 use faultline_texts::{text, with_readable_error};
 

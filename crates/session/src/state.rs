@@ -1,10 +1,6 @@
 //! The state of a run at one moment, which is what a checkpoint saves.
 
-use super::active::BegunFault;
-use super::frame::{Evidence, Line, Severity};
-use super::narrator::{Narrator, counted_store};
-use super::schedule::{Act, FaultSchedule};
-use super::story::{PendingLine, Story};
+use crate::schedule::{Act, FaultSchedule};
 use faultline_check::violation::Violation;
 use faultline_cluster::events::Happening;
 use faultline_cluster::run::ClusterRun;
@@ -14,6 +10,10 @@ use faultline_engine::SimTime;
 use faultline_engine::fault::ACTIVE_FAULTS_MAX;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_texts::text;
+use faultline_words::active::BegunFault;
+use faultline_words::frame::{Evidence, Line, Severity};
+use faultline_words::narrator::{Narrator, counted_store};
+use faultline_words::story::{PendingLine, Story};
 use std::rc::Rc;
 
 /// Maximum number of violations that are stored, over all clusters. Later violations are only counted.

@@ -1,12 +1,13 @@
 //! The page's request for an example trace, and the waterfall that answers it.
 
-use super::answers::milliseconds;
-use super::layout::layout;
-use super::run::Session;
-use super::trace_words::Traced;
-use super::tracing::{self, Example, WINDOWS};
+use crate::layout::layout;
+use crate::run::Session;
+use crate::tracing::{self, WINDOWS};
 use faultline_engine::SimTime;
 use faultline_trace::{Request, Span};
+use faultline_words::answers::milliseconds;
+use faultline_words::trace_words::Example;
+use faultline_words::trace_words::Traced;
 use faultline_workload::operation::OperationId;
 use serde::{Deserialize, Serialize};
 
@@ -19,7 +20,7 @@ pub struct TraceQuestion {
     pub cluster: u8,
     pub example: Example,
     pub is_write: bool,
-    /// The [example](super::explanation::Reason::example) of a cause, in place of a chosen request.
+    /// The [example](faultline_words::explanation::Reason::example) of a cause, in place of a chosen request.
     pub request: Option<(u64, u64)>,
 }
 

@@ -1,13 +1,13 @@
 //! Chooses example requests of a run, and traces a request by replaying its time from a checkpoint.
 
-use super::run::Session;
-use super::state::State;
+use crate::run::Session;
+use crate::state::State;
 use faultline_check::violation::Broken;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::names::NodeRole;
 use faultline_trace::{Recorder, Request, Trace};
+use faultline_words::trace_words::Example;
 use faultline_workload::operation::OperationId;
-use serde::{Deserialize, Serialize};
 use std::ops::RangeInclusive;
 
 /// How long a trace goes on after the answer, for replication, workers and answers that come too late.
@@ -18,25 +18,6 @@ pub(crate) const WINDOWS: [SimDuration; 2] = [SimDuration::from_ms(1_000), SimDu
 
 /// How many violations are looked up, each by a replay. One of a worker or a probe belongs to no user's request.
 const WITNESSES_TRIED: usize = 4;
-
-/// The reason why a request is shown.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Example {
-    /// The successful read or write with the median latency.
-    Typical,
-    /// The successful read or write at the 99th percentile.
-    Slow,
-    /// A request with the most frequent error.
-    Failed,
-    OldRead,
-    LostWrite,
-    /// The typical read or write before the first fault.
-    Healthy,
-    /// A request that a fault has delayed.
-    Delayed,
-    /// The last write to the row of an old read that was confirmed before that read.
-    EarlierWrite,
-}
 
 /// Returns a copy of the run just before `time`.
 fn just_before(session: &Session, time: SimTime) -> State {

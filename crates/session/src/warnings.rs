@@ -1,7 +1,7 @@
 //! Warnings about a run that looks better than it should: faults without effect, such as those that name an
 //! unknown node, and parts that requests or writes never reach.
 
-use super::Session;
+use crate::Session;
 use faultline_cluster::directory::Directory;
 use faultline_cluster::run::Bypass;
 use faultline_engine::FaultKind;

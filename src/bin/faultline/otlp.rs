@@ -3,9 +3,9 @@
 //! A part is a service, and a node an instance of it. Each visit to a node is a span, with a child for each activity.
 
 use faultline_engine::{NodeId, SimTime};
-use faultline_session::titles::part_title;
-use faultline_session::trace_words::{Traced, request_name};
 use faultline_trace::{Span, Visit};
+use faultline_words::titles::part_title;
+use faultline_words::trace_words::{Traced, request_name};
 use serde_json::{Value, json};
 use std::collections::BTreeMap;
 

@@ -1,8 +1,8 @@
 //! Prints a request's trace: as a waterfall for the terminal, and as JSON.
 
 use faultline_engine::{SimDuration, SimTime};
-use faultline_session::trace_words::{Traced, request_name};
 use faultline_trace::{Request, Span, Trace};
+use faultline_words::trace_words::{Traced, request_name};
 use serde_json::{Value, json};
 use std::fmt::Write;
 

@@ -2,13 +2,13 @@
 //! runs.
 
 use faultline_content::presets;
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_learn::figure::{Control, Figure, FigureError, all_words};
 use faultline_report::files;
 use faultline_report::for_page::answer;
 use faultline_scenario::parse::fault_names;
 use faultline_scenario::{Scenario, document};
-use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -9,7 +9,7 @@ use crate::site;
 use crate::teach::folders::dropped;
 use crate::theme::Theme;
 use crate::{campaign, challenge};
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;

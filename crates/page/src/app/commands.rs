@@ -9,12 +9,12 @@ use crate::route::Route;
 use crate::run::Run;
 use crate::sharing;
 use crate::site;
+use faultline_driver::protocol::ToWorker;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
-use faultline_session::frame::Layout;
 use faultline_session::packed::Viewpoint;
-use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 
 impl App {
     pub(super) fn play_or_pause(&mut self) -> bool {

@@ -1,8 +1,8 @@
 //! Opens the space-time diagram of a moment in the run.
 
 use super::{App, Message, Popup};
-use faultline_session::protocol::ToWorker;
-use faultline_session::question::Sight;
+use faultline_driver::protocol::ToWorker;
+use faultline_driver::question::Sight;
 
 /// Approximate number of operations that a space-time diagram shows initially.
 const OPERATIONS: f64 = 12.0;

@@ -5,9 +5,10 @@ use crate::route::{self, Route};
 use crate::running::Running;
 use crate::shared::Shared;
 use crate::{failure, gallery, outage};
-use faultline_session::frame::{Frame, Layout};
-use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_driver::protocol::{FromWorker, ToWorker};
+use faultline_session::frames::Frame;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 use std::rc::Rc;
 
 impl App {

@@ -6,7 +6,7 @@ use super::App;
 use crate::route::Task;
 use crate::route::{self, Route};
 use crate::site::session_storage;
-use faultline_session::protocol::{Resumption, Steps, ToWorker};
+use faultline_driver::protocol::{Resumption, Steps, ToWorker};
 
 #[derive(Default)]
 pub struct Stored {

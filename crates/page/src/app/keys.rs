@@ -2,7 +2,7 @@
 
 use super::{App, Page, Popup};
 use crate::keys::{is_taken, is_within};
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use web_sys::KeyboardEvent;
 
 impl App {

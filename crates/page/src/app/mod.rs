@@ -30,14 +30,14 @@ use super::running::Running;
 use super::shared::Shared;
 use super::sizing::{Act, AnySizing};
 use super::theme::Theme;
+use faultline_driver::protocol::FromWorker;
+use faultline_driver::protocol::ToWorker;
+use faultline_driver::question::Sight;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
-use faultline_session::frame::{Answers, Layout};
-use faultline_session::protocol::FromWorker;
-use faultline_session::protocol::ToWorker;
-use faultline_session::question::Sight;
 use faultline_session::trace_view::TraceAnswer;
 use faultline_texts::text;
+use faultline_words::frame::{Answers, Layout};
 use faultline_workload::recorded::KeyParts;
 use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
@@ -262,7 +262,7 @@ pub enum Popup {
     /// The dialog that follows a request of a design, opened from a headline question.
     Trace(u8, Question),
     /// The trace of the request that shows a cause in a cluster.
-    Cause(u8, Rc<faultline_session::explanation::Reason>),
+    Cause(u8, Rc<faultline_words::explanation::Reason>),
     /// The explanation of a term, both in its current context and from the glossary.
     Explained {
         title: AttrValue,
@@ -397,7 +397,7 @@ pub struct App {
     /// The challenge or level being played, with its name.
     task: Option<(Task, AttrValue)>,
     popup: Option<(Popup, Anchor)>,
-    /// The worker's latest encoded [`Answer`](faultline_session::question::Answer), which a lazily loaded
+    /// The worker's latest encoded [`Answer`](faultline_driver::question::Answer), which a lazily loaded
     /// dialog decodes.
     worker_answer: Option<Rc<Vec<u8>>>,
     /// The latest figures of each design's named requests.

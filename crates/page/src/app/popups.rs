@@ -14,8 +14,8 @@ use crate::playground::{
     NodeMenu, Playback, RecordedReport, Shortcuts, TrafficForm, reached,
 };
 use crate::run::{ClusterNow, Run};
-use faultline_session::explanation::Reason;
-use faultline_session::frame::ClusterLayout;
+use faultline_words::explanation::Reason;
+use faultline_words::frame::ClusterLayout;
 use std::rc::Rc;
 use yew::prelude::*;
 

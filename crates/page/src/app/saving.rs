@@ -23,7 +23,7 @@ impl App {
     /// Requests an export file from the worker. The first file of a run that is spread over several workers
     /// takes seconds.
     pub(super) fn ask_for_file(&mut self, name: String) -> bool {
-        self.send_to_worker(faultline_session::protocol::ToWorker::File { name });
+        self.send_to_worker(faultline_driver::protocol::ToWorker::File { name });
         self.show_notice(text!("files.preparing"), false);
         self.notice_ends = None;
         true

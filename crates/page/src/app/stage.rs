@@ -16,10 +16,10 @@ use crate::route::{Route, Task};
 use crate::rows::{RowsPanel, Use};
 use crate::run::Run;
 use crate::view::{draw, draw_keyed};
+use faultline_driver::protocol::ToWorker;
 use faultline_picture::{Cards, shows_nodes};
-use faultline_session::frame::{ClusterLayout, Layout};
-use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, Layout};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -5,8 +5,8 @@ use crate::design::SwitchId;
 use crate::number;
 use faultline_board::conversion::Detour;
 use faultline_board::refusal::Fix;
-use faultline_session::frame::Figures;
 use faultline_texts::{separator, text};
+use faultline_words::frame::Figures;
 
 /// Minimum number of invoked operations for metrics to be meaningful.
 const ASKED_MIN: u64 = 40;

@@ -11,8 +11,8 @@ use crate::picture::Curve;
 use faultline_board::layout::{Pair, Placed};
 use faultline_board::{Drawing, NAME_CHARS_MAX};
 use faultline_picture::{CARD_HEIGHT, Label, Wire, describe_part};
-use faultline_session::frame::{ClusterLayout, PartLayout};
 use faultline_texts::{separator, text};
+use faultline_words::frame::{ClusterLayout, PartLayout};
 use yew::prelude::*;
 
 /// Size of the placeholder box shown while a part is dragged from the palette.

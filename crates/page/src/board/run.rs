@@ -7,11 +7,11 @@ use crate::app::{Message, lay_out_all};
 use crate::design::{Change, Design};
 use crate::route::Route;
 use crate::shared::Shared;
+use faultline_driver::protocol::ToWorker;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::{as_on_board, with_defaults};
 use faultline_scenario::equivalence::run_alike;
-use faultline_session::frame::Layout;
-use faultline_session::protocol::ToWorker;
+use faultline_words::frame::Layout;
 use serde_json::Value;
 use std::rc::Rc;
 

@@ -12,8 +12,8 @@ use crate::icon::icon;
 use crate::route::Route;
 use crate::shared::Shared;
 use crate::view::{View, draw};
-use faultline_session::frame::Layout;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 use web_sys::{HtmlInputElement, MouseEvent};
 use yew::prelude::*;
 

@@ -8,7 +8,7 @@ use crate::keys::is_within;
 use crate::picture::point_in;
 use faultline_board::layout::Pair;
 use faultline_picture::Cards;
-use faultline_session::frame::Layout;
+use faultline_words::frame::Layout;
 use gloo::events::EventListener;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, MouseEvent};

@@ -10,7 +10,7 @@ use crate::icon::icon;
 use crate::number;
 use crate::playground::marked;
 use faultline_board::refusal::Fix;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
 use yew::prelude::*;
 

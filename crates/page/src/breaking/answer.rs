@@ -9,12 +9,12 @@ use crate::playground::marked;
 use faultline_quantity::Unit;
 use faultline_scenario::fault::ScheduledFault;
 
+use faultline_driver::question::Sight;
 use faultline_search::setup::end_ms;
 use faultline_search::words::steps;
 use faultline_search::{Break, Finding};
-use faultline_session::question::Sight;
-use faultline_session::titles::Titles;
 use faultline_texts::text;
+use faultline_words::titles::Titles;
 
 use yew::prelude::*;
 

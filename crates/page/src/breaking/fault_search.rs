@@ -4,7 +4,7 @@ use crate::job_workers::JobWorkers;
 use crate::worker_pool::WorkerEvent;
 use faultline_jobs::JobSource;
 use faultline_search::{Finding, Search, SearchRequest};
-use faultline_session::titles::Titles;
+use faultline_words::titles::Titles;
 use yew::Callback;
 
 pub struct FaultSearch {

@@ -6,13 +6,13 @@ use super::dialog::SCHEDULES;
 use super::fault_search::FaultSearch;
 use crate::job_workers::{JobWorkers, Remote, done_in, json_of};
 use crate::worker_pool::WorkerEvent;
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_harden::{Change, Done, Hardening, Job, Request, Step};
 use faultline_jobs::JobSource;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::promise::Promise;
 use faultline_search::{Pass, SearchRequest};
-use faultline_session::protocol::{FromWorker, ToWorker};
-use faultline_session::titles::Titles;
+use faultline_words::titles::Titles;
 use std::collections::BTreeSet;
 use yew::Callback;
 

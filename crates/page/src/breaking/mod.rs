@@ -20,7 +20,7 @@ use super::app::Message;
 use super::running::Running;
 use super::shared::Shared;
 use super::view::View;
-use faultline_session::frame::Layout;
+use faultline_words::frame::Layout;
 use yew::prelude::*;
 
 /// Properties of the dialog of *Break it* and *Fix it*.

@@ -4,8 +4,8 @@ use crate::icon::icon;
 use crate::view::View;
 use crate::worker_task::WorkerTask;
 use faultline_by_hand::anomalies::{Anomaly, Cell, ENGINES, Ending, levels};
-use faultline_session::protocol::FromWorker;
-use faultline_session::question::Question;
+use faultline_driver::protocol::FromWorker;
+use faultline_driver::question::Question;
 use faultline_texts::text;
 use yew::prelude::*;
 

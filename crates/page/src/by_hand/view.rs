@@ -9,8 +9,8 @@ use crate::icon::icon;
 use faultline_by_hand::playback::{Played, ScriptPosition};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::script::{Action, Lifted, Step};
-use faultline_session::titles::Titles;
 use faultline_texts::text;
+use faultline_words::titles::Titles;
 use yew::prelude::*;
 
 impl ByHand {

@@ -15,7 +15,7 @@ use crate::download::download;
 use crate::later::later;
 use crate::playground::marked;
 use crate::share_bar::share_bar;
-use faultline_session::question::Picture;
+use faultline_driver::question::Picture;
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;

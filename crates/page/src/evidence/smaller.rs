@@ -4,8 +4,8 @@
 use crate::icon::icon;
 use crate::worker_task::WorkerTask;
 use faultline_check::violation::Broken;
-use faultline_session::protocol::FromWorker;
-use faultline_session::question::{Answer, Question, Shrinking};
+use faultline_driver::protocol::FromWorker;
+use faultline_driver::question::{Answer, Question, Shrinking};
 use faultline_texts::text;
 use yew::prelude::*;
 

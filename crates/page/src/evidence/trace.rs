@@ -9,12 +9,12 @@ use crate::run::ClusterNow;
 use crate::shared::Shared;
 use crate::site;
 use crate::view::View;
-use faultline_session::explanation::Reason;
-use faultline_session::frame::Layout;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_session::trace_view::{Row, TraceAnswer, TraceQuestion, Waterfall};
-use faultline_session::tracing::Example;
 use faultline_texts::text;
+use faultline_words::explanation::Reason;
+use faultline_words::frame::Layout;
+use faultline_words::trace_words::Example;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -3,9 +3,9 @@
 use super::draft::Draft;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::schema::{RolloutSpec, Strategy, VersionSpec};
-use faultline_session::frame::Layout;
-use faultline_session::titles::part_title;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
+use faultline_words::titles::part_title;
 
 /// One row of radio buttons.
 pub struct Question {

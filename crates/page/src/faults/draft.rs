@@ -3,8 +3,8 @@
 use super::kind::{DefaultDuration, Kind, TargetKind};
 use super::target::{self, Target};
 use faultline_scenario::fault::{FaultSpec, Selector};
-use faultline_session::frame::Layout;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 
 /// The fault durations on offer, in simulated ms. `None` means until the fault is lifted.
 pub const DURATIONS_MS: [Option<f64>; 5] =

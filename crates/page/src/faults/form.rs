@@ -8,8 +8,8 @@ use crate::dialog::{Anchor, Dialog};
 use crate::number;
 use crate::shared::Shared;
 use crate::view::{View, draw};
-use faultline_session::frame::Layout;
 use faultline_texts::{separator, text};
+use faultline_words::frame::Layout;
 use web_sys::{HtmlInputElement, SubmitEvent};
 use yew::prelude::*;
 
@@ -230,7 +230,7 @@ fn sides(
         ("node", text!("faults.by-node")),
     ];
     let lines = lines.into_iter().skip(usize::from(props.layout.regions.len() < 2));
-    let titles = faultline_session::titles::Titles::of(&props.layout, None);
+    let titles = faultline_words::titles::Titles::of(&props.layout, None);
     let node = |name: &String| {
         let onchange = toggle_node.reform({
             let name = name.clone();

@@ -7,8 +7,8 @@ use super::draft::Draft;
 use faultline_engine::Distribution;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_scenario::names::{BROKER, READER};
-use faultline_session::frame::Layout;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 
 /// How a fault appears in menus: its category, icon and title.
 #[derive(Clone, Copy)]

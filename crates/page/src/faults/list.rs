@@ -5,14 +5,14 @@ use crate::app::Message;
 use crate::icon::icon;
 use crate::number;
 use crate::view::View;
+use faultline_driver::protocol::ToWorker;
+use faultline_driver::question::Sight;
 use faultline_engine::order::places_by;
 use faultline_scenario::fault::FaultSpec;
-use faultline_session::active::describe;
 use faultline_session::command::Command;
-use faultline_session::frame::{FaultFrame, FaultTouch};
-use faultline_session::protocol::ToWorker;
-use faultline_session::question::Sight;
 use faultline_texts::text;
+use faultline_words::active::describe;
+use faultline_words::frame::{FaultFrame, FaultTouch};
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -6,7 +6,7 @@ use crate::dialog::{self, Dialog};
 use crate::icon::icon;
 use crate::route::Route;
 use crate::view::View;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
 use web_sys::MouseEvent;
 use yew::prelude::*;

@@ -3,9 +3,9 @@
 use super::kind::Kind;
 use crate::view::View;
 use faultline_scenario::fault::Selector;
-use faultline_session::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
-use faultline_session::titles::{Titles, part_title};
 use faultline_texts::text;
+use faultline_words::frame::{ClusterLayout, Layout, NodeLayout, PartLayout};
+use faultline_words::titles::{Titles, part_title};
 use yew::prelude::*;
 
 /// One fault target: its dropdown value, label and node selector.

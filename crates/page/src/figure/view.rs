@@ -16,12 +16,12 @@ use crate::run::{ClusterNow, Run};
 use crate::shared::Shared;
 use crate::tables::FigureTables;
 use crate::view::{View, draw};
+use faultline_driver::protocol::ToWorker;
 use faultline_learn::figure::{Control, Measured, Part};
 use faultline_learn::notation::Notation;
-use faultline_session::frame::ClusterLayout;
-use faultline_session::protocol::ToWorker;
 use faultline_sweep::path::{resolve, written};
 use faultline_texts::text;
+use faultline_words::frame::ClusterLayout;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -143,7 +143,7 @@ impl WithTraffic {
     }
 
     /// Returns the explanations of the clusters that are shown.
-    fn explanations(&self, run: &Run) -> Rc<Vec<faultline_session::explanation::Explanation>> {
+    fn explanations(&self, run: &Run) -> Rc<Vec<faultline_words::explanation::Explanation>> {
         let hidden = &self.player.hidden;
         if hidden.is_empty() {
             run.explanations.clone()
@@ -153,12 +153,12 @@ impl WithTraffic {
     }
 
     /// Returns the narration, without lines about hidden clusters.
-    fn story(&self, run: &Run) -> Rc<VecDeque<faultline_session::frame::Line>> {
+    fn story(&self, run: &Run) -> Rc<VecDeque<faultline_words::frame::Line>> {
         let hidden = &self.player.hidden;
         if hidden.is_empty() {
             return run.story.clone();
         }
-        let is_shown = |line: &&faultline_session::frame::Line| {
+        let is_shown = |line: &&faultline_words::frame::Line| {
             !line.cluster.is_some_and(|cluster| hidden.contains(&cluster))
         };
         Rc::new(run.story.iter().filter(is_shown).cloned().collect())

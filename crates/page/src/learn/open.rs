@@ -5,6 +5,7 @@ use super::progress::{Answered, PredictionGrade, Progress, RecordedSolution, fit
 use super::state::Message;
 use crate::figure::FigureOutcome;
 use crate::gallery::Card;
+use faultline_driver::protocol::RunStatus;
 use faultline_engine::SimDuration;
 use faultline_learn::figure::{Control, Figure};
 use faultline_learn::lesson::Lesson;
@@ -12,7 +13,6 @@ use faultline_learn::prediction::{Predicted, Prediction};
 use faultline_learn::task::Attempt;
 use faultline_scenario::{self as scenario, document::parse_tree};
 use faultline_search::{Finding, SearchRequest};
-use faultline_session::protocol::RunStatus;
 use serde_json::Value;
 use std::collections::BTreeMap;
 use std::rc::Rc;

@@ -7,6 +7,7 @@
 use super::progress::Progress;
 use crate::figure::read_base;
 use crate::worker_link::WorkerLink;
+use faultline_driver::protocol::{FromWorker, RunStatus, ToWorker};
 use faultline_engine::SimTime;
 use faultline_learn::figure::Figure;
 use faultline_learn::hand_in::{HandIn, TaskRun, seed_of};
@@ -14,7 +15,6 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::trial::Trial;
 use faultline_report::run_report::hash_digits;
 use faultline_scenario::document::parse_tree;
-use faultline_session::protocol::{FromWorker, RunStatus, ToWorker};
 use serde_json::Value;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;

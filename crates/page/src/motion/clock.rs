@@ -1,6 +1,6 @@
 //! Interpolates simulated time between frames.
 
-use faultline_session::frame::Frame;
+use faultline_session::frames::Frame;
 
 /// An animation clock that advances smoothly towards the simulated time of the worker's latest update,
 /// arriving about when the next is due.

@@ -11,7 +11,7 @@ use faultline_engine::order::ascending;
 use faultline_engine::table::{Table, pair};
 use faultline_picture::Cards;
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::{ClusterFrame, MessageFrame};
+use faultline_words::frame::{ClusterFrame, MessageFrame};
 use std::rc::Rc;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement};

@@ -3,7 +3,7 @@
 use super::cluster_canvas::{Paths, css};
 use crate::picture::{Curve, Point};
 use crate::theme::{Colours, Rgb};
-use faultline_session::frame::{MessageFrame, MessageUse};
+use faultline_words::frame::{MessageFrame, MessageUse};
 use std::f64::consts::TAU;
 use web_sys::CanvasRenderingContext2d;
 

@@ -8,7 +8,7 @@ use super::cluster_canvas::{Paths, css};
 use crate::theme::Rgb;
 use faultline_engine::order::{key_of, places_by};
 use faultline_engine::table::{Table, pair};
-use faultline_session::frame::{MessageFrame, MessageUse};
+use faultline_words::frame::{MessageFrame, MessageUse};
 use web_sys::CanvasRenderingContext2d;
 
 /// Wall-clock window over which traffic rates are smoothed, in ms.

@@ -18,7 +18,7 @@ use crate::theme::{self, Colours};
 use clock::Clock;
 use cluster_canvas::ClusterCanvas;
 use faultline_picture::Cards;
-use faultline_session::frame::Frame;
+use faultline_session::frames::Frame;
 use std::cell::RefCell;
 use std::rc::{Rc, Weak};
 use wasm_bindgen::JsCast;

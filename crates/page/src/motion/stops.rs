@@ -3,7 +3,7 @@
 use super::cluster_canvas::{Paths, css};
 use crate::picture::Point;
 use crate::theme::Rgb;
-use faultline_session::frame::StopFrame;
+use faultline_words::frame::StopFrame;
 use std::collections::VecDeque;
 use web_sys::CanvasRenderingContext2d;
 

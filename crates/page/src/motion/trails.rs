@@ -7,7 +7,7 @@ use super::cluster_canvas::{Paths, css};
 use crate::picture::{Curve, Point};
 use crate::theme::Colours;
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::MessageFrame;
+use faultline_words::frame::MessageFrame;
 use std::f64::consts::TAU;
 use web_sys::CanvasRenderingContext2d;
 

@@ -10,8 +10,8 @@ use faultline_on_call::case::Moment;
 use faultline_on_call::difficulty::Difficulty;
 use faultline_on_call::shift::PlayerAction;
 use faultline_on_call::signal::wall_clock;
-use faultline_session::frame::Severity;
 use faultline_texts::text;
+use faultline_words::frame::Severity;
 use yew::prelude::*;
 
 /// Maximum number of metrics that the postmortem charts to tell the true cause from a wrong diagnosis.

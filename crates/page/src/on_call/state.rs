@@ -9,6 +9,8 @@ use crate::storage::{
 };
 use crate::worker_task::WorkerTask;
 use crate::{app, route, site};
+use faultline_driver::protocol::FromWorker;
+use faultline_driver::question::{Answer, Question};
 use faultline_engine::random::bytes_hash;
 use faultline_on_call::case::{Case, Drawn};
 use faultline_on_call::cause::{Cause, CauseKind, Location};
@@ -16,8 +18,6 @@ use faultline_on_call::difficulty::Difficulty;
 use faultline_on_call::harm::Harm;
 use faultline_on_call::monitoring::Look;
 use faultline_on_call::shift::{GradedDiagnosis, PlayerAction, Shift};
-use faultline_session::protocol::FromWorker;
-use faultline_session::question::{Answer, Question};
 use faultline_texts::text;
 use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;

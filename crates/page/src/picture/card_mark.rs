@@ -8,7 +8,7 @@ use crate::run::ClusterNow;
 use crate::view::View;
 use faultline_picture::marks::ICON;
 use faultline_picture::{Card, CardState, Form, TEXT_INSET, describe_part};
-use faultline_session::frame::{ArcKind, ClusterLayout, NodeFrame};
+use faultline_words::frame::{ArcKind, ClusterLayout, NodeFrame};
 use std::f32::consts::TAU;
 use web_sys::{KeyboardEvent, MouseEvent};
 use yew::prelude::*;

@@ -7,7 +7,7 @@ use crate::view::View;
 use faultline_markup::Node;
 use faultline_picture::{Cards, marks};
 use faultline_session::following::FollowedKey;
-use faultline_session::frame::Layout;
+use faultline_words::frame::Layout;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -4,8 +4,8 @@ use faultline_picture::signs::sign_of;
 use faultline_picture::{Card, CardState};
 use faultline_scenario::kind::Kind;
 use faultline_scenario::names::RING_NODE;
-use faultline_session::frame::{ArcKind, ClusterLayout, Condition, NodeFrame, NodeLayout};
 use faultline_texts::{separator, text};
+use faultline_words::frame::{ArcKind, ClusterLayout, Condition, NodeFrame, NodeLayout};
 
 pub fn describe(
     card: &Card,

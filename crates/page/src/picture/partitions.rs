@@ -1,6 +1,6 @@
 //! Shows an event log's partitions as bars on their leader's card, filled according to consumer lag.
 
-use faultline_session::frame::PartitionFrame;
+use faultline_words::frame::PartitionFrame;
 
 /// Number of fill levels of the bar that shows consumer lag. A tenth of a second's lag is barely visible, and
 /// a minute's lag fills the bar.

@@ -9,7 +9,7 @@ use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use faultline_board::layout::Pair;
 use faultline_picture::Cards;
-use faultline_session::frame::Layout;
+use faultline_words::frame::Layout;
 use gloo::events::{EventListener, EventListenerOptions};
 use wasm_bindgen::JsCast;
 use web_sys::{

@@ -5,9 +5,9 @@ use crate::markup::render;
 use crate::shared::Shared;
 use crate::view::View;
 use faultline_picture::{Cards, Wire, WireUse, marks};
-use faultline_session::conditions::rounded;
-use faultline_session::frame::{ClusterLayout, Layout, WireFrame};
 use faultline_texts::text;
+use faultline_words::conditions::rounded;
+use faultline_words::frame::{ClusterLayout, Layout, WireFrame};
 use std::rc::Rc;
 use yew::prelude::*;
 

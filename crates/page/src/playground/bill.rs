@@ -7,8 +7,8 @@ use crate::playground::marked;
 use crate::share_bar::share_bar;
 use crate::view::View;
 use faultline_quantity::typed::{Field, Typed};
-use faultline_session::frame::{Bill, BillTable, CostBar, PriceLine};
 use faultline_texts::text;
+use faultline_words::frame::{Bill, BillTable, CostBar, PriceLine};
 use std::rc::Rc;
 use yew::prelude::*;
 

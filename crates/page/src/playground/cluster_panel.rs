@@ -11,8 +11,8 @@ use crate::shared::Shared;
 use crate::view::View;
 use faultline_picture::shows_nodes;
 use faultline_picture::store_names;
-use faultline_session::frame::Layout;
 use faultline_texts::{separator, text};
+use faultline_words::frame::Layout;
 use std::rc::Rc;
 use yew::prelude::*;
 

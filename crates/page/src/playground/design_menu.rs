@@ -10,8 +10,8 @@ use crate::shared::Shared;
 use crate::sizing::Mode;
 use crate::view::View;
 use faultline_report::diagram::Format;
-use faultline_session::frame::Layout;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 use yew::prelude::*;
 
 #[derive(PartialEq)]

@@ -3,10 +3,10 @@
 use super::marked;
 use crate::app::{Message, Popup};
 use crate::view::View;
-use faultline_session::explanation::{Explanation, Reason};
-use faultline_session::frame::Severity;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
+use faultline_words::explanation::{Explanation, Reason};
+use faultline_words::frame::Severity;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -7,9 +7,9 @@ use crate::icon::icon;
 use crate::number;
 use crate::sizing::Mode;
 use crate::view::View;
-use faultline_session::copy_figures::CopyFigures;
-use faultline_session::frame::{DeliveryFigures, Figures, ServiceFigures, TransactionFigures};
 use faultline_texts::{separator, text};
+use faultline_words::copy_figures::CopyFigures;
+use faultline_words::frame::{DeliveryFigures, Figures, ServiceFigures, TransactionFigures};
 use std::rc::Rc;
 use yew::prelude::*;
 

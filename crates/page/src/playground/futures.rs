@@ -5,9 +5,9 @@ use crate::dialog::{Anchor, Dialog};
 use crate::icon::icon;
 use crate::number;
 use crate::view::View;
-use faultline_session::frame::BranchFrame;
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
+use faultline_words::frame::BranchFrame;
 use std::rc::Rc;
 use yew::prelude::*;
 

@@ -2,9 +2,9 @@
 
 use crate::playground::marked;
 use crate::view::View;
-use faultline_session::frame::Line;
-use faultline_session::story::read;
 use faultline_texts::text;
+use faultline_words::frame::Line;
+use faultline_words::story::read;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -8,8 +8,8 @@ use crate::run::ClusterNow;
 use crate::shared::Shared;
 use crate::view::View;
 use faultline_picture::signs::{TROUBLES, sign_of};
-use faultline_session::frame::{ArcKind, ClusterLayout, Layout};
 use faultline_texts::text;
+use faultline_words::frame::{ArcKind, ClusterLayout, Layout};
 use yew::prelude::*;
 
 #[derive(PartialEq)]

@@ -7,10 +7,10 @@ use crate::number;
 use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_measure::written::decimals;
-use faultline_session::answers::{Correctness, correctness, percent};
-use faultline_session::conditions::rounded;
-use faultline_session::frame::{Answers, Figures, Layout};
 use faultline_texts::text;
+use faultline_words::answers::{Correctness, correctness, percent};
+use faultline_words::conditions::rounded;
+use faultline_words::frame::{Answers, Figures, Layout};
 use std::rc::Rc;
 use yew::prelude::*;
 

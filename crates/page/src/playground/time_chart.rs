@@ -5,8 +5,8 @@ use super::questions::Question;
 use crate::number;
 use crate::shared::Shared;
 use crate::view::View;
-use faultline_session::frame::SeriesPoint;
 use faultline_texts::text;
+use faultline_words::frame::SeriesPoint;
 use std::fmt::Write;
 use yew::prelude::*;
 

@@ -7,7 +7,7 @@ use crate::menu::{entry, list};
 use crate::number;
 use crate::run::Moment;
 use crate::view::{View, draw};
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
 use web_sys::{HtmlInputElement, InputEvent, MouseEvent};
 use yew::prelude::*;

@@ -10,11 +10,11 @@ use crate::run::{Moment, Run};
 use crate::shared::Shared;
 use crate::typed_text;
 use crate::view::View;
+use faultline_driver::protocol::ToWorker;
 use faultline_row_view::{Question, RowsView, StatementState};
 use faultline_session::command::{Command, SQL_CHARS_MAX};
-use faultline_session::frame::Layout;
-use faultline_session::protocol::ToWorker;
 use faultline_texts::text;
+use faultline_words::frame::Layout;
 use std::rc::Rc;
 use web_sys::{Element, HtmlSelectElement};
 use yew::prelude::*;
@@ -49,7 +49,7 @@ pub struct RowsPanel {
 }
 
 impl RowsPanel {
-    /// `answer` is the worker's latest [`Rows`](faultline_session::protocol::FromWorker::Rows).
+    /// `answer` is the worker's latest [`Rows`](faultline_driver::protocol::FromWorker::Rows).
     pub fn of(
         run: &Run,
         cluster: u8,

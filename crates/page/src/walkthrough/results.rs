@@ -7,8 +7,8 @@ use faultline_learn::figure::Measured;
 use faultline_learn::lesson::LiveFigure;
 use faultline_learn::notation::Notation;
 use faultline_learn::walkthrough::RunResults;
-use faultline_session::answers::percent;
 use faultline_texts::text;
+use faultline_words::answers::percent;
 use yew::prelude::*;
 
 /// Returns a run's value for a headline result, such as latency or cost, and the CSS class of its severity.

@@ -2,9 +2,9 @@
 //! [`Leader`] decides what to send them.
 
 use super::{Worker, clock, post, resume};
-use faultline_session::driver::Driver;
-use faultline_session::lanes::{Leader, Outgoing};
-use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_driver::driver::Driver;
+use faultline_driver::lanes::{Leader, Outgoing};
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use js_sys::Uint8Array;
 use std::cell::RefCell;

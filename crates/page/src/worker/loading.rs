@@ -3,13 +3,13 @@
 use super::reports::{self, is_for_reports};
 use super::{Worker, resume};
 use crate::in_later_part;
+use faultline_driver::driver::extensions::Extensions;
+use faultline_driver::driver::{Driver, TrafficReader};
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_first_minute::Recording;
 use faultline_scenario::database;
 use faultline_session::Session;
-use faultline_session::driver::extensions::Extensions;
-use faultline_session::driver::{Driver, TrafficReader};
 use faultline_session::link::ShareLink;
-use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -42,7 +42,7 @@ in_later_part! {
 in_later_part! {
     traffic,
     fn traffic_reader() -> Result<TrafficReader, SplitLoaderError> {
-        Ok(faultline_session::replay::read_traffic)
+        Ok(faultline_driver::replay::read_traffic)
     }
 }
 

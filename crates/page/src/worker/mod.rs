@@ -8,8 +8,8 @@ mod lane_pool;
 mod loading;
 mod reports;
 
-use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_texts::text;
 use js_sys::Function;
 use lane_pool::LanePool;

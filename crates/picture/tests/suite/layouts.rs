@@ -3,10 +3,10 @@
 use faultline_content::presets::PRESETS;
 use faultline_engine::SimTime;
 use faultline_picture::{CardState, Cards, Form, Tone, drawn_sides};
-use faultline_session::frame::{ClusterLayout, Condition, Layout, NodeFrame, NodeLayout};
 use faultline_session::frames::cluster_frame;
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
+use faultline_words::frame::{ClusterLayout, Condition, Layout, NodeFrame, NodeLayout};
 
 /// Picture sizes on a laptop with one, two, three and four designs, in pixels.
 const SIZES: [(f32, f32); 4] = [(960.0, 500.0), (480.0, 470.0), (320.0, 450.0), (480.0, 190.0)];

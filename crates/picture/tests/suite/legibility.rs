@@ -13,11 +13,11 @@ use faultline_picture::{
     Card, CardState, Cards, Form, MARK_RADIUS, Rect, TEXT_INSET, TEXT_SIZE, TITLE_INSET,
 };
 use faultline_scenario::Scenario;
-use faultline_session::frame::{ClusterLayout, Condition, Layout, NodeFrame};
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
 use faultline_test_runs::scenario;
 use faultline_test_runs::sketches::{drawn, sketch};
+use faultline_words::frame::{ClusterLayout, Condition, Layout, NodeFrame};
 
 pub const LAPTOP: (f32, f32) = (980.0, 480.0);
 pub const PHONE: (f32, f32) = (390.0, 355.0);

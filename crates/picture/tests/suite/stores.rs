@@ -4,13 +4,13 @@ use super::legibility::{LAPTOP, PHONE, assert_none, problems};
 use faultline_content::presets::PRESETS;
 use faultline_engine::SimTime;
 use faultline_picture::{CardState, Cards, Form, run_state, store_names};
-use faultline_session::explanation::explanations;
 use faultline_session::following::Key;
-use faultline_session::frame::Layout;
+use faultline_session::frames::explanations;
 use faultline_session::frames::{cluster_frame, fault_frames};
 use faultline_session::layout::layout;
 use faultline_session::run::Session;
 use faultline_test_runs::scenario;
+use faultline_words::frame::Layout;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

@@ -8,11 +8,11 @@ use faultline_cluster::run::ClusterRun;
 use faultline_cluster::tap::{Journey, Tap};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_session::Session;
-use faultline_session::frame::MessageUse;
 use faultline_session::frames::{fault_frames, message_use};
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_session::state::Mark;
 use faultline_texts::text;
+use faultline_words::frame::MessageUse;
 use faultline_workload::operation::{KeyId, OperationId, OperationKind, Outcome, ServedBy};
 use std::collections::BTreeMap;
 

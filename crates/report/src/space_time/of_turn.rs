@@ -5,10 +5,10 @@ use super::of_run::{self, Explanation, Moment};
 use faultline_cluster::tap::{Journey, Tap};
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_session::Session;
-use faultline_session::frame::{Evidence, FaultFrame, Line, MessageUse, Severity};
 use faultline_session::frames::{fault_frames, message_use};
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
 use faultline_texts::text;
+use faultline_words::frame::{Evidence, FaultFrame, Line, MessageUse, Severity};
 use faultline_workload::operation::Outcome;
 
 /// Maximum number of messages drawn before the event that a diagram explains. The latest ones are kept.

@@ -1,7 +1,7 @@
 //! Charts over time, as the page and the report draw them.
 
 use faultline_report::chart::{Chart, ChartCluster, Look, Measure, draw};
-use faultline_session::frame::SeriesPoint;
+use faultline_words::frame::SeriesPoint;
 use plotters::prelude::{IntoDrawingArea, SVGBackend};
 
 const LOOK: Look = Look {

@@ -2,6 +2,8 @@
 
 use faultline_cluster::run::ClusterRun;
 use faultline_content::presets;
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_measure::effort;
 use faultline_measure::growth::TARGET;
 use faultline_measure::load::Resource;
@@ -16,8 +18,6 @@ use faultline_scenario::schema::EffortSection;
 use faultline_session::Session;
 use faultline_session::bill;
 use faultline_session::command::{Command, LoggedCommand};
-use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_test_runs::{merge, run, scenario};
 use serde_json::{Value, json};
 

@@ -50,7 +50,7 @@ fn verdicts(session: &Session) -> [Verdict; 3] {
 }
 
 fn mechanisms(session: &Session) -> Vec<String> {
-    let explanations = faultline_session::explanation::explanations(session, 0);
+    let explanations = faultline_session::frames::explanations(session, 0);
     explanations.iter().flat_map(|own| own.main_causes()).map(|cause| cause.mechanism.clone()).collect()
 }
 

@@ -1,14 +1,15 @@
 //! Checks that a run spread over several workers ("lanes") shows the page exactly what a single driver would.
 
 use faultline_content::presets::{self, PRESETS};
+use faultline_driver::driver::Driver;
+use faultline_driver::lanes::{Leader, Outgoing};
+use faultline_driver::protocol::{FromWorker, ToWorker};
+use faultline_driver::question::{Question, Sight};
 use faultline_report::{for_page, questions};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
-use faultline_session::driver::Driver;
-use faultline_session::frame::{Evidence, Frame, Line, MarkFrame, SeriesPoint};
-use faultline_session::lanes::{Leader, Outgoing};
-use faultline_session::protocol::{FromWorker, ToWorker};
-use faultline_session::question::{Question, Sight};
+use faultline_session::frames::Frame;
+use faultline_words::frame::{Evidence, Line, MarkFrame, SeriesPoint};
 use proptest::prelude::*;
 use std::collections::BTreeMap;
 

@@ -231,7 +231,7 @@ fn a_restore_to_a_time_after_a_delete_is_not_blamed_for_its_rows() {
 fn a_restore_is_explained_neither_as_a_failover_nor_as_an_overload() {
     let (session, _) = restored("DROP TABLE orders", 4_000, &[LOOK, PLACE]);
     assert!(session.clusters()[0].operations().all(|own| own.failure.is_none()));
-    let text = json!(faultline_session::explanation::explanations(&session, 0)).to_string();
+    let text = json!(faultline_session::frames::explanations(&session, 0)).to_string();
     assert!(
         text.contains("schema_mismatch") && !text.contains("failover") && !text.contains("overload"),
         "{text}"
@@ -241,7 +241,7 @@ fn a_restore_is_explained_neither_as_a_failover_nor_as_an_overload() {
 #[test]
 fn a_restore_that_finds_no_backup_is_explained_as_that() {
     let (session, _) = restored("DROP TABLE orders", 7_000, &[LOOK, PLACE]);
-    let text = json!(faultline_session::explanation::explanations(&session, 0)).to_string();
+    let text = json!(faultline_session::frames::explanations(&session, 0)).to_string();
     assert!(text.contains("no backup") && !text.contains("copied") && !text.contains("failover"), "{text}");
 }
 

@@ -52,7 +52,7 @@ fn restarts(session: &Session) -> Vec<u32> {
 }
 
 fn mechanism(session: &Session) -> String {
-    let explanations = faultline_session::explanation::explanations(session, 0);
+    let explanations = faultline_session::frames::explanations(session, 0);
     let mut of_failures = explanations[0].main_causes().filter(|cause| cause.effect == "failures");
     of_failures.next().expect("requests have failed").mechanism.clone()
 }

@@ -45,7 +45,7 @@ fn a_rule_finds_exactly_the_seats_that_were_sold_twice() {
             "{database} {statements}"
         );
         let figures = faultline_session::frames::figures(&session, &session.clusters()[0]);
-        assert_eq!(faultline_session::answers::correctness(&figures).value == "Rule broken", is_broken);
+        assert_eq!(faultline_words::answers::correctness(&figures).value == "Rule broken", is_broken);
         // Two requests find the same seat free, and both insert it.
         let story = story(check);
         let asked = Vec::from_iter(

@@ -2,7 +2,7 @@
 
 use faultline_report::run_report::RunReport;
 use faultline_session::Session;
-use faultline_session::explanation::explanations;
+use faultline_session::frames::explanations;
 use faultline_test_runs::{run, scenario};
 use serde_json::{Value, json};
 

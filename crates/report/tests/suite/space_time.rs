@@ -3,6 +3,7 @@
 use faultline_check::history::Operation;
 use faultline_check::violation::Broken;
 use faultline_content::presets;
+use faultline_driver::question::Sight;
 use faultline_engine::SimTime;
 use faultline_report::questions;
 use faultline_report::space_time::axis::Axis;
@@ -10,11 +11,10 @@ use faultline_report::space_time::of_run::{self, Explanation};
 use faultline_report::space_time::of_turn;
 use faultline_report::space_time::{Arrow, Diagram, Lane, Use, svg};
 use faultline_session::Session;
-use faultline_session::frame::Evidence;
 use faultline_session::lookback::{Lookback, Stretch, Wanted};
-use faultline_session::question::Sight;
 use faultline_session::state::Mark;
 use faultline_test_runs::story::tells;
+use faultline_words::frame::Evidence;
 use proptest::prelude::*;
 
 /// Runs a bundled scenario until the given time, or to its end.

@@ -6,9 +6,9 @@ use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::parse::parse;
 use faultline_session::Session;
 use faultline_session::layout::layout;
-use faultline_session::titles::Titles;
 use faultline_session::warnings::warnings;
 use faultline_test_runs::{self as runs, merge};
+use faultline_words::titles::Titles;
 use serde_json::{Value, json};
 
 /// Builds a scenario of one drawn design. `more` replaces top-level fields, and adds to the workload.

@@ -1,16 +1,16 @@
 //! Checks that the narration reports each turning point once, and nothing that did not happen.
 
 use faultline_content::presets;
+use faultline_driver::{driver::Driver, protocol::FromWorker, protocol::ToWorker};
 use faultline_engine::SimTime;
 use faultline_session::Session;
-use faultline_session::copy_figures::CopyFigures;
-use faultline_session::ending::ending;
-use faultline_session::explanation::explanations;
-use faultline_session::frame::{Figures, Line, NARRATION_MAX, Severity};
 use faultline_session::frames::ending_of;
-use faultline_session::story::{PendingLine, Story, Topic, read};
-use faultline_session::{driver::Driver, protocol::FromWorker, protocol::ToWorker};
+use faultline_session::frames::explanations;
 use faultline_test_runs::story::{tells, tells_with};
+use faultline_words::copy_figures::CopyFigures;
+use faultline_words::ending::ending;
+use faultline_words::frame::{Figures, Line, NARRATION_MAX, Severity};
+use faultline_words::story::{PendingLine, Story, Topic, read};
 
 fn ran(name: &str) -> Session {
     let scenario = presets::find(name).expect("a bundled scenario").scenario().expect("it is valid");

@@ -5,9 +5,10 @@ use faultline_content::presets::PRESETS;
 use faultline_engine::{SimDuration, SimTime};
 use faultline_session::Session;
 use faultline_session::trace_view::TraceQuestion;
-use faultline_session::tracing::{Example, examples, requests, trace};
+use faultline_session::tracing::{examples, requests, trace};
 use faultline_test_runs as runs;
 use faultline_trace::{Activity, Span, Trace, Waiting};
+use faultline_words::trace_words::Example;
 use serde_json::{Value, json};
 
 /// Runs users, a service and a store for 5 s. The faults begin after 1 s.

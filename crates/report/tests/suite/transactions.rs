@@ -4,8 +4,8 @@ use super::raft::{report, report_of};
 use faultline_content::presets;
 use faultline_report::run_report::RunReport;
 use faultline_scenario::parse;
-use faultline_session::root_cause_words;
 use faultline_test_runs::{merge, run, scenario};
+use faultline_words::root_cause_words;
 use proptest::prelude::*;
 use proptest::sample::select;
 use proptest::test_runner::RngSeed;
@@ -215,7 +215,7 @@ fn a_deadlock_across_shards_is_named_and_locks_in_the_order_of_the_keys_prevent_
     let session = contended(TRANSFER);
     let run = &session.clusters()[0];
     let advice =
-        faultline_session::advice::against_failures(run, &run.most_blamed().expect("requests fail").cause);
+        faultline_words::advice::against_failures(run, &run.most_blamed().expect("requests fail").cause);
     assert!(advice.contains("in one order"), "{advice}");
     let in_order =
         report_of(&contended(&TRANSFER.replace("accounts[a] for", "accounts[a] and accounts[b] for")));

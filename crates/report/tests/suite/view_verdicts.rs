@@ -1,5 +1,6 @@
 //! Lost, waiting and twice counted views: the header, the ending, the story, the chart, the report and the verdicts agree.
 
+use faultline_driver::question::{Picture, Sight};
 use faultline_engine::SimTime;
 use faultline_report::promises::PromiseStatus;
 use faultline_report::questions::look;
@@ -7,11 +8,10 @@ use faultline_report::service::ServiceReport;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::promise::Promise;
 use faultline_session::Session;
-use faultline_session::ending::inconsistency;
 use faultline_session::frames::{cluster_frame, ending_of};
-use faultline_session::question::{Picture, Sight};
 use faultline_test_runs::story::tells;
 use faultline_test_runs::{run, scenario};
+use faultline_words::ending::inconsistency;
 use serde_json::{Value, json};
 
 /// Builds a scenario with one broker, three workers, and a database behind one query proxy.

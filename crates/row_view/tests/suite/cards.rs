@@ -3,8 +3,8 @@
 use crate::run::{Run, VIDEOS};
 use faultline_row_view::RowState::*;
 use faultline_row_view::{Question, StatementState};
-use faultline_session::answers::correctness;
 use faultline_session::frames::figures;
+use faultline_words::answers::correctness;
 use serde_json::json;
 
 fn lagging() -> Run {

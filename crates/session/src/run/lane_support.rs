@@ -4,7 +4,7 @@
 use super::{CHECKPOINTS_PER_RUN, Future, Session};
 use crate::checkpoints::Checkpoints;
 use crate::command::LoggedCommand;
-use crate::protocol::as_json;
+use crate::command::as_json;
 use crate::schedule::FaultSchedule;
 use crate::state::State;
 use faultline_engine::{SimDuration, SimTime};
@@ -46,7 +46,7 @@ pub enum Stepped {
 }
 
 impl Session {
-    pub(crate) fn place(&self) -> SessionPosition {
+    pub fn place(&self) -> SessionPosition {
         let State { now, acts_done, .. } = self.state;
         SessionPosition {
             future: self.current,
@@ -59,11 +59,11 @@ impl Session {
     }
 
     /// Returns the times of all checkpoints, indexed by timeline branch.
-    pub(crate) fn checkpoint_times(&self) -> Vec<Vec<SimTime>> {
+    pub fn checkpoint_times(&self) -> Vec<Vec<SimTime>> {
         self.futures.iter().map(|future| future.checkpoints.times().collect()).collect()
     }
 
-    pub(crate) fn future_logs(&self) -> Vec<FutureLog> {
+    pub fn future_logs(&self) -> Vec<FutureLog> {
         let log = |future: &Future| FutureLog {
             parent: future.parent,
             forked_at: future.forked_at,
@@ -73,7 +73,7 @@ impl Session {
     }
 
     /// Replays the run to the current time, simulating only the clusters whose entry in `own` is true.
-    pub(crate) fn simulate_only(&mut self, own: &[bool]) {
+    pub fn simulate_only(&mut self, own: &[bool]) {
         let place = self.place();
         self.rewind(SimTime::ZERO);
         for (at, run) in self.state.clusters.iter_mut().enumerate() {
@@ -90,7 +90,7 @@ impl Session {
 
     /// Adds the timeline branches and commands that this session lacks. Neither is ever removed, so existing
     /// checkpoints stay valid.
-    pub(crate) fn take_futures(&mut self, logs: Vec<FutureLog>) {
+    pub fn take_futures(&mut self, logs: Vec<FutureLog>) {
         for (at, FutureLog { parent, forked_at, commands }) in logs.into_iter().enumerate() {
             let script = FaultSchedule::new(&self.scenario.faults, &commands);
             if let Some(known) = self.futures.get_mut(at) {
@@ -110,7 +110,7 @@ impl Session {
         }
     }
 
-    pub(crate) fn go_to(&mut self, place: &SessionPosition) {
+    pub fn go_to(&mut self, place: &SessionPosition) {
         self.enter(place.future);
         if self.leaps != place.leaps {
             self.rewind(place.now);
@@ -131,7 +131,7 @@ impl Session {
 
     /// Like [`step`](Self::step), for a session whose clusters other workers simulate. `due` gives the time
     /// and the cluster of the next event.
-    pub(crate) fn step_elsewhere(&mut self, due: Option<(SimTime, usize)>) -> Stepped {
+    pub fn step_elsewhere(&mut self, due: Option<(SimTime, usize)>) -> Stepped {
         let due = due.filter(|(time, _)| *time <= self.end);
         let future = &mut self.futures[self.current];
         let act = future.script.act_after(self.state.acts_done).filter(|(at, _)| *at <= self.end);
@@ -154,7 +154,7 @@ impl Session {
     }
 
     /// Stores the trace hashes of clusters that other workers simulate.
-    pub(crate) fn set_trace_hashes(&mut self, trace_hashes: &[u64]) {
+    pub fn set_trace_hashes(&mut self, trace_hashes: &[u64]) {
         for (run, hash) in self.state.clusters.iter_mut().zip(trace_hashes) {
             run.elsewhere = Some(*hash);
         }

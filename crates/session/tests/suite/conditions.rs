@@ -3,13 +3,13 @@
 use super::loaded_designs::{Loaded, check_all, many, one_of};
 use faultline_engine::SimTime;
 use faultline_session::Session;
-use faultline_session::answers::percent;
-use faultline_session::frame::{ClusterFrame, Condition, Line, PartFrame};
 use faultline_session::frames::cluster_frame;
 use faultline_session::layout::layout;
-use faultline_session::story::read_once;
-use faultline_session::titles::Titles;
 use faultline_test_runs::scenario;
+use faultline_words::answers::percent;
+use faultline_words::frame::{ClusterFrame, Condition, Line, PartFrame};
+use faultline_words::story::read_once;
+use faultline_words::titles::Titles;
 use serde_json::{Value, json};
 
 fn frame_at(session: &mut Session, ms: u64) -> ClusterFrame {

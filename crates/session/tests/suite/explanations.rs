@@ -4,12 +4,13 @@ use super::loaded_designs::{Loaded, check_all, many, one_of};
 use faultline_cluster::causes::Effect;
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_session::Session;
-use faultline_session::explanation::{Explanation, explanations};
+use faultline_session::frames::explanations;
 use faultline_session::frames::figures;
 use faultline_session::trace_view::TraceQuestion;
 use faultline_test_runs::sketches::{drawn, sketch};
 use faultline_test_runs::{run, scenario};
 use faultline_test_worlds::seeds::Dice;
+use faultline_words::explanation::Explanation;
 use serde_json::{Value, json};
 
 /// Fewer failed requests than this are no outage.

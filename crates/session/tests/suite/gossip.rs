@@ -508,7 +508,7 @@ fn the_inspector_shows_what_each_node_believes_of_each_other() {
     let facts = |session: &Session, number: u16| {
         // The client stands before the ring's nodes.
         let inspector =
-            faultline_session::inspector::inspect(session, 0, number).expect("there is such a node");
+            faultline_driver::inspector::inspect(session, 0, number).expect("there is such a node");
         inspector
             .facts
             .into_iter()

@@ -3,11 +3,12 @@
 use super::loaded_designs::{check_all, many, one_of};
 use faultline_engine::{Purpose, SimDuration, SimTime, Stream};
 use faultline_session::Session;
-use faultline_session::explanation::{Reason, explanations};
 use faultline_session::frames::ending_of;
+use faultline_session::frames::explanations;
 use faultline_test_runs::sketches::drawn;
 use faultline_test_runs::{input, run, scenario};
 use faultline_test_worlds::seeds::Dice;
+use faultline_words::explanation::Reason;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 

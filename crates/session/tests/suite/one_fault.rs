@@ -6,12 +6,12 @@ use faultline_cluster::run::ClusterRun;
 use faultline_cluster::trouble::Trouble;
 use faultline_engine::{Purpose, SimTime, Stream};
 use faultline_session::Session;
-use faultline_session::advice::against_failures;
 use faultline_session::frames::ending_of;
 use faultline_test_runs::sketches::{drawn, sketch};
 use faultline_test_runs::variation::vary;
 use faultline_test_runs::{run, scenario};
 use faultline_test_worlds::seeds::Dice;
+use faultline_words::advice::against_failures;
 use serde_json::{Value, json};
 
 const FAULT_MS: u64 = 10_000;

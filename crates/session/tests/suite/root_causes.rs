@@ -3,9 +3,9 @@
 use faultline_cluster::causes::{Effect, Mechanism};
 use faultline_session::Session;
 use faultline_session::frames::ending_of;
-use faultline_session::root_cause_words::describe;
 use faultline_test_runs::story::{tells_with, template};
 use faultline_test_runs::{run, scenario};
+use faultline_words::root_cause_words::describe;
 use serde_json::{Value, json};
 
 fn main_cause(session: &Session) -> String {
@@ -167,7 +167,7 @@ fn each_cause_gets_the_advice_that_fits_it() {
     ] {
         let ending = ending_of(&session);
         let run = &session.clusters()[0];
-        let said = faultline_session::root_cause_words::describe(run, &run.most_blamed().unwrap().cause);
+        let said = faultline_words::root_cause_words::describe(run, &run.most_blamed().unwrap().cause);
         assert!(said.contains(cause), "{cause}: {said}");
         assert!(ending.next.contains(advice), "{cause}: {}", ending.next);
     }
@@ -207,7 +207,7 @@ fn advice_for(database: Value, fault: Value) -> Option<String> {
     Some(format!(
         "**{}** {}",
         run.world().body(cause.node).name(),
-        faultline_session::advice::against_failures(run, cause)
+        faultline_words::advice::against_failures(run, cause)
     ))
 }
 

@@ -2,6 +2,9 @@
 //! and forking change nothing; the driver never does more than it was asked for.
 
 use faultline_content::presets;
+use faultline_driver::driver::Driver;
+use faultline_driver::inspector::inspect;
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::fault::{FaultSpec, ScheduledFault, Selector};
 use faultline_scenario::parse::parse;
@@ -10,13 +13,11 @@ use faultline_scenario::schema::{
 };
 use faultline_session::Session;
 use faultline_session::command::{Command, LoggedCommand};
-use faultline_session::driver::Driver;
-use faultline_session::frame::{ArcKind, Frame, NodeFrame};
+use faultline_session::frames::Frame;
 use faultline_session::frames::cluster_frame;
-use faultline_session::inspector::inspect;
 use faultline_session::layout::layout;
 use faultline_session::link::ShareLink;
-use faultline_session::protocol::{FromWorker, ToWorker};
+use faultline_words::frame::{ArcKind, NodeFrame};
 use proptest::prelude::*;
 
 fn short(name: &str, duration_ms: f64) -> Scenario {

@@ -1,10 +1,10 @@
 //! Tests that a single history undoes both edits and faults, and continues after the page has reopened its
 //! run.
 
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, Resumption, Steps, ToWorker};
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
-use faultline_session::driver::Driver;
-use faultline_session::protocol::{FromWorker, Resumption, Steps, ToWorker};
 use serde_json::json;
 
 #[derive(Default)]

@@ -1,12 +1,12 @@
 //! Right-sizing: the cheapest design that keeps a target, the same on any number of workers.
 
 use crate::sample_knobs::{KNOBS, counting, loaded};
+use faultline_driver::driver::Driver;
+use faultline_driver::protocol::{FromWorker, ToWorker};
 use faultline_judge::sizing::{SUCCESS_SHARE_MIN, Target};
 use faultline_scenario::parse;
 use faultline_scenario::prices::PriceSheet;
-use faultline_session::driver::Driver;
 use faultline_session::measured::{Measured, measure};
-use faultline_session::protocol::{FromWorker, ToWorker};
 use faultline_sweep::ahead::Ahead;
 use faultline_sweep::right_size::{Job, SEEDS, Search};
 use faultline_sweep::space::{self, Space};

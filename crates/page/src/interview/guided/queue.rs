@@ -2,7 +2,7 @@
 
 use super::state::Message;
 use crate::worker_pool::{WorkerId, WorkerPool, pool_size};
-use faultline_session::protocol::ToWorker;
+use faultline_driver::protocol::ToWorker;
 use std::collections::VecDeque;
 use yew::Callback;
 
