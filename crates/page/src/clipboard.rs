@@ -7,9 +7,9 @@
 //! gesture [`reserve`]s the clipboard with a promise, and [`write`] resolves it
 //! (<https://webkit.org/blog/10855/async-clipboard-api/>).
 
-use super::app::{Clip, Message};
-use super::dialog::Dialog;
-use super::view::View;
+use crate::app::{Clip, Message};
+use crate::dialog::Dialog;
+use crate::view::View;
 use faultline_texts::text;
 use js_sys::{Array, Function, Object, Promise, Reflect};
 use std::cell::Cell;

@@ -33,7 +33,7 @@ pub fn Dialog(props: &Props) -> Html {
                 // Fails only if the dialog is already open.
                 let _ = dialog.show_modal();
                 if dialog.matches(".menu:not(:has([autofocus]))").unwrap_or(false) {
-                    super::focus::go_to("dialog[open] .menu-list button");
+                    crate::focus::go_to("dialog[open] .menu-list button");
                 }
             }
             move || {
@@ -67,7 +67,7 @@ pub fn Dialog(props: &Props) -> Html {
             <div class="dialog-body">
                 <div class="dialog-head">
                     <h2>{ props.title.clone() }</h2>
-                    <button class="plain close" aria-label={text!("page.close")} onclick={close}>{ super::icon::icon("close") }</button>
+                    <button class="plain close" aria-label={text!("page.close")} onclick={close}>{ crate::icon::icon("close") }</button>
                 </div>
                 { props.children.clone() }
             </div>

@@ -3,7 +3,7 @@
 //!
 //! English is compiled in. Every other language is a file on the site, loaded on first use.
 
-use super::site;
+use crate::site;
 use faultline_learn::translation::{FOLDER, localise, texts_of};
 use faultline_scenario::document::parse_tree;
 use faultline_texts::{Translation, language, text};
@@ -67,8 +67,8 @@ pub async fn load() {
 
 /// Switches to a lesson's language until the lesson is left, if the site has that language.
 pub async fn follow_lesson(tag: String) {
-    let address = super::route::hash();
-    let Some(spoken) = first_of(&[tag]).await.filter(|_| address == super::route::hash()) else { return };
+    let address = crate::route::hash();
+    let Some(spoken) = first_of(&[tag]).await.filter(|_| address == crate::route::hash()) else { return };
     let (before, was_spoken) = (SPOKEN.with_borrow(Clone::clone), language());
     speak(spoken);
     if language() != was_spoken {
@@ -166,7 +166,7 @@ pub fn choose(tag: &str) {
 
 /// Returns the full URL of the route `hash` for other people, which opens in the current language.
 pub fn link_to(hash: &str) -> String {
-    let address = super::route::address();
+    let address = crate::route::address();
     let page = address.split('#').next().unwrap_or_default();
     if language() == ENGLISH {
         return format!("{page}{hash}");

@@ -1,6 +1,6 @@
 //! Lazy loading: views whose code is fetched when they are first shown.
 //!
-//! This keeps the initial download small. [`later!`] renders a [`View`] as [`draw`](super::view::draw) does,
+//! This keeps the initial download small. [`later!`] renders a [`View`] as [`draw`](crate::view::draw) does,
 //! but with code from a separate part of the site's WebAssembly, which is loaded once. The build
 //! (`xtask/src/parts.rs`) moves into that part all code that nothing else calls. The view value itself is
 //! created at once, so its type should be cheap to create, compare and drop.
@@ -14,10 +14,10 @@
 //! the page and `worker/reports.rs` in the worker. Anything that the initial module references elsewhere
 //! stays in it; `cargo xtask build` prints the size of every part.
 
-use super::icon::icon;
-use super::placeholder;
-use super::site;
-use super::view::{View, draw_shared};
+use crate::icon::icon;
+use crate::placeholder;
+use crate::site;
+use crate::view::{View, draw_shared};
 use faultline_texts::text;
 use js_sys::Promise;
 use std::any::Any;

@@ -9,7 +9,7 @@
 //!
 //! Read in this order:
 //!
-//! 1. [`app`] has the root state and its message enum, and [`run`] accumulates frames.
+//! 1. [`app`] has the root state and its message enum, over the state in `faultline_page_state`.
 //! 2. [`picture`] and [`motion`] draw clusters.
 //! 3. [`playground`], [`faults`], [`evidence`], [`sizing`] and [`gallery`] are the main views, and
 //!    [`opening`] routes files to them.
@@ -76,12 +76,9 @@ mod presenter;
 mod progress_file;
 mod route;
 mod rows;
-mod run;
-mod running;
 mod script;
 mod sharding;
 mod share_bar;
-mod shared;
 mod sharing;
 mod site;
 mod size_watch;

@@ -1,7 +1,7 @@
 //! A single-line text field that commits its value when editing ends.
 
-use super::view::{View, draw_keyed};
 use crate::typed_text::KeepTyped;
+use crate::view::{View, draw_keyed};
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

@@ -7,7 +7,7 @@
 //! **To print something.** Put a view inside `Paper`, render it with `later!(print, …)`, and add its styles
 //! to `static/print.css`. Test: `tests/browser/print.test.mjs`.
 
-use super::theme::Theme;
+use crate::theme::Theme;
 use faultline_texts::text;
 use web_sys::HtmlElement;
 use yew::prelude::*;

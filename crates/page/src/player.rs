@@ -3,15 +3,15 @@
 //! The playground and every live figure each own a [`Player`]. The owner receives the worker's messages and
 //! forwards layouts and frames to it.
 
-use super::motion::FastLayer;
-use super::playground::ChartData;
-use super::run::{self, Run};
-use super::shared::Shared;
-use super::theme::Colours;
-use super::worker_link::WorkerLink;
+use crate::motion::FastLayer;
+use crate::playground::ChartData;
+use crate::theme::Colours;
+use crate::worker_link::WorkerLink;
 use faultline_driver::driver::{SPEED_MAX, SPEED_MIN};
 use faultline_driver::protocol::FromWorker;
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::run::{self, Run};
+use faultline_page_state::shared::Shared;
 use faultline_session::frames::Frame;
 use faultline_words::frame::Layout;
 use std::rc::Rc;

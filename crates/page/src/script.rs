@@ -1,6 +1,6 @@
 //! Rarely needed JavaScript files. Each is loaded on first use, and triggered by an event on later uses.
 
-use super::site;
+use crate::site;
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlScriptElement};
 

@@ -111,7 +111,7 @@ async fn text_of(
         .as_string()
         .filter(|text| !text.contains('\0'))
         .ok_or_else(|| text!("page.file-no-text", name))?;
-    Ok(super::language::in_language(&name, text))
+    Ok(crate::language::in_language(&name, text))
 }
 
 /// Overrides a site file with `text` until the tab is closed. Returns `None` if storage refuses.

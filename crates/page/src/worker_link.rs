@@ -40,7 +40,7 @@ impl WorkerLink {
             None => {
                 let options = WorkerOptions::new();
                 options.set_type(WorkerType::Module);
-                Worker::new_with_options(&super::site::address(FILE), &options)
+                Worker::new_with_options(&crate::site::address(FILE), &options)
                     .map_err(|error| format!("{error:?}"))?
             }
         };
@@ -71,7 +71,7 @@ impl WorkerLink {
         link.worker.set_onerror(Some(fail.into_js_value().unchecked_ref()));
         // Send the page's module, which is already downloaded and compiled.
         link.worker.post_message(&wasm_bindgen::module()).map_err(|error| format!("{error:?}"))?;
-        if let Some(texts) = super::language::translation() {
+        if let Some(texts) = crate::language::translation() {
             link.send(ToWorker::Speak { texts });
         }
         Ok(link)

@@ -1,15 +1,15 @@
 //! Handlers for user commands: playback, faults, inspecting and sharing.
 
-use super::{App, Clip, Deferred, Message, NodeAddress, Page, Popup};
-use crate::board::Boards;
+use super::{App, Clip, Deferred, Message, Popup};
 use crate::clipboard;
 use crate::dialog::Anchor;
 use crate::playground::Question;
-use crate::route::Route;
-use crate::run::Run;
 use crate::sharing;
 use crate::site;
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::route::Route;
+use faultline_page_state::run::Run;
+use faultline_page_state::stage::NodeAddress;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_session::packed::Viewpoint;
@@ -24,7 +24,7 @@ impl App {
 
     /// Dismisses an error notice, because the rejected command may be valid at the run's new time.
     pub(super) fn forget_refusal(&mut self) -> bool {
-        self.notice.take_if(|notice| notice.is_refusal).is_some()
+        self.overlays.notice.take_if(|notice| notice.is_refusal).is_some()
     }
 
     pub(super) fn step_back(&mut self) -> bool {
@@ -49,7 +49,7 @@ impl App {
 
     /// Copies the run's share link, or the page's URL if no run is shown.
     pub(super) fn share(&mut self) -> bool {
-        if self.page != Page::Playground || self.player.run.is_none() {
+        if !self.location.is_playground() || self.player.run.is_none() {
             clipboard::reserve();
             self.copy_when_ready(Clip::Address, sharing::address());
             return false;
@@ -69,7 +69,7 @@ impl App {
         if let Some((storage, run)) = site::session_storage().zip(self.player.run.as_ref()) {
             let _ = storage.set_item(&followed_key_item(&run.layout), &name);
         }
-        self.typed_key = name;
+        self.stage.typed_key = name;
         true
     }
 
@@ -79,7 +79,7 @@ impl App {
         let paused = moment.filter(|own| !own.is_playing && !own.is_finished && own.time_ns > 0);
         Viewpoint {
             paused_at_ms: paused.map(|own| own.time_ns.div_ceil(1_000_000) as u32),
-            key: self.typed_key.clone(),
+            key: self.stage.typed_key.clone(),
         }
     }
 
@@ -88,31 +88,23 @@ impl App {
     pub(super) fn resume_following(&mut self, layout: &Layout) {
         let kept =
             site::session_storage().and_then(|storage| storage.get_item(&followed_key_item(layout)).ok()?);
-        let linked =
-            if let Route::Link(link) = Route::current() { Viewpoint::of(&link).key } else { String::new() };
-        self.typed_key = if linked.is_empty() { kept.unwrap_or_default() } else { linked };
-        if !self.typed_key.is_empty() {
-            self.player.send_to_worker(ToWorker::FollowKey(self.typed_key.clone()));
+        let linked = if let Route::Link(link) = crate::route::current() {
+            Viewpoint::of(&link).key
+        } else {
+            String::new()
+        };
+        self.stage.typed_key = if linked.is_empty() { kept.unwrap_or_default() } else { linked };
+        if !self.stage.typed_key.is_empty() {
+            self.player.send_to_worker(ToWorker::FollowKey(self.stage.typed_key.clone()));
         }
-    }
-
-    pub(super) fn show_rows(&mut self, is_shown: bool) -> bool {
-        self.shows_rows = is_shown;
-        self.shows_palette &= !is_shown;
-        true
     }
 
     pub(super) fn send_by_hand(&mut self) -> bool {
         if self.player.run.as_ref().is_some_and(Run::has_tables) {
-            (self.popup, self.panel) = (None, None);
-            return self.show_rows(true);
+            (self.overlays.popup, self.overlays.panel) = (None, None);
+            return self.staged(|stage| stage.show_rows(true));
         }
         self.leave_for(Deferred::ByHand { has_script: false })
-    }
-
-    pub(super) fn fit(&mut self) -> bool {
-        self.fits += 1;
-        true
     }
 
     pub(super) fn copy_trace(&mut self) -> bool {
@@ -138,7 +130,7 @@ impl App {
 
     pub(super) fn copied(&mut self, what: Clip, refused: Option<String>) -> bool {
         if let Some(text) = refused {
-            self.notice = None;
+            self.overlays.notice = None;
             return self.open_popup(Popup::ByHand(what, text.into()), None);
         }
         let text = match what {
@@ -150,7 +142,7 @@ impl App {
         self.show_notice(text, false);
         if what == Clip::Link {
             const SEEN_MS: u32 = 20_000;
-            self.notice.iter_mut().for_each(|notice| notice.offers_embedding = true);
+            self.overlays.notice.iter_mut().for_each(|notice| notice.offers_embedding = true);
             self.end_notice_after(SEEN_MS);
         }
         true
@@ -158,13 +150,12 @@ impl App {
 
     pub(super) fn begin(&mut self, fault: FaultSpec, for_ms: Option<f64>) -> bool {
         self.for_ms = for_ms;
-        self.popup = None;
-        self.is_drawing = false;
+        self.overlays.popup = None;
+        self.stage.is_drawing = false;
         self.forget_refusal();
         // A board does not show zones, so switch to the zone lanes, unless the user is editing.
-        let is_at_work = self.shows_palette || self.boards.sought.is_some() || self.running.has_draft();
-        if fault.names_places() && !is_at_work && !self.is_interviewed && self.task.is_none() {
-            self.boards = Boards::one(None, None);
+        if fault.names_places() && !self.location.has_board() {
+            self.stage.show_pictures(self.edits.running.has_draft());
         }
         self.send_to_worker(ToWorker::Act(Command::Begin { fault, for_ms }));
         show_pictures();
@@ -176,22 +167,22 @@ impl App {
     }
 
     pub(super) fn start_drawing(&mut self) -> bool {
-        self.popup = None;
-        (self.is_drawing, self.shows_rows) = (true, false);
+        self.overlays.popup = None;
+        (self.stage.is_drawing, self.stage.shows_rows) = (true, false);
         true
     }
 
     pub(super) fn stop_drawing(&mut self) -> bool {
-        std::mem::take(&mut self.is_drawing)
+        std::mem::take(&mut self.stage.is_drawing)
     }
 
     pub(super) fn inspect(&mut self, address: Option<NodeAddress>) -> bool {
-        self.popup = None;
+        self.overlays.popup = None;
         match address.as_ref().and_then(|address| Some((address.cluster, *address.nodes.first()?))) {
             Some((cluster, node)) => self.send_to_worker(ToWorker::Inspect { cluster, node }),
             None => self.send_to_worker(ToWorker::InspectNothing),
         };
-        self.inspected = address;
+        self.stage.inspected = address;
         true
     }
 
@@ -200,15 +191,15 @@ impl App {
             self.send_to_worker(ToWorker::Bill { cluster: Some(cluster) });
         }
         if let Popup::Trace(..) | Popup::Cause(..) = popup {
-            self.trace = None;
+            self.overlays.trace = None;
             self.send_to_worker(ToWorker::Pause);
         }
-        self.popup = Some((popup, anchor));
+        self.overlays.popup = Some((popup, anchor));
         true
     }
 
     pub(super) fn close_popup(&mut self) -> bool {
-        let closed = self.popup.take();
+        let closed = self.overlays.popup.take();
         if let Some((Popup::Bill(_), _)) = closed {
             self.send_to_worker(ToWorker::Bill { cluster: None });
         }

@@ -11,7 +11,7 @@ const SECONDS: (f64, f64) = (0.002, 10.0);
 
 impl App {
     pub(super) fn look(&mut self, sight: Sight) -> bool {
-        self.worker_answer = None;
+        self.overlays.worker_answer = None;
         self.open_popup(Popup::Evidence(sight), None)
     }
 

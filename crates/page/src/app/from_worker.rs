@@ -1,11 +1,11 @@
 //! Handles messages from the simulation worker.
 
-use super::{App, Clip, Deferred, Page, Popup};
-use crate::route::{self, Route};
-use crate::running::Running;
-use crate::shared::Shared;
+use super::{App, Clip, Deferred, Popup};
+use crate::route;
 use crate::{failure, gallery, outage};
 use faultline_driver::protocol::{FromWorker, ToWorker};
+use faultline_page_state::route::Route;
+use faultline_page_state::shared::Shared;
 use faultline_session::frames::Frame;
 use faultline_texts::text;
 use faultline_words::frame::Layout;
@@ -24,12 +24,12 @@ impl App {
                 true
             }
             FromWorker::Trace(trace) => {
-                self.trace = Some(trace.into());
+                self.overlays.trace = Some(trace.into());
                 true
             }
-            FromWorker::Opened(layout) => self.opened(self.with_latest_edit(*layout)),
+            FromWorker::Opened(layout) => self.opened(self.edits.with_latest_edit(*layout)),
             FromWorker::Redrawn(layout) => {
-                let layout = self.with_latest_edit(*layout);
+                let layout = self.edits.with_latest_edit(*layout);
                 if let Some(run) = &mut self.player.run {
                     run.lay_out(Shared::new(layout));
                 }
@@ -50,11 +50,11 @@ impl App {
                 true
             }
             FromWorker::Link(link) => {
-                if let Some(then) = self.then.take() {
+                if let Some(then) = self.arrival.then.take() {
                     return self.run_deferred(then, Some(link));
                 }
                 let link = link + &self.viewpoint().suffix();
-                if Route::current().keeps_board() {
+                if route::current().keeps_board() {
                     route::show_link(&link);
                 } else {
                     route::replace_with_link(&link);
@@ -63,13 +63,13 @@ impl App {
                 false
             }
             FromWorker::Recorded { taken, skipped, first_skipped, notes } => {
-                self.notice = None;
-                self.popup = Some((Popup::Recorded { taken, skipped, first_skipped, notes }, None));
+                self.overlays.notice = None;
+                self.overlays.popup = Some((Popup::Recorded { taken, skipped, first_skipped, notes }, None));
                 self.send_to_worker(ToWorker::Play);
                 true
             }
             FromWorker::Told(answer) => {
-                self.worker_answer = Some(Rc::new(answer));
+                self.overlays.worker_answer = Some(Rc::new(answer));
                 true
             }
             FromWorker::File { name, text } => self.save_file(&name, &text),
@@ -82,46 +82,44 @@ impl App {
 
     fn opened(&mut self, layout: Layout) -> bool {
         gallery::set_title(&layout.title);
-        let is_new = self.opening.take().is_some();
+        let is_new = self.arrival.opening.take().is_some();
         if is_new {
-            // The stored scenario texts belong to the previous run.
-            let Running { answers, restores, .. } = *self.running;
-            self.running = Shared::new(Running { answers, restores, ..Running::default() });
+            self.edits.open();
             self.resume_following(&layout);
             self.resume_history();
             let is_bundled =
-                matches!(Route::current(), Route::Scenario(_)) && !outage::is_name(&layout.scenario_name);
-            self.shows_rows = is_bundled;
+                matches!(route::current(), Route::Scenario(_)) && !outage::is_name(&layout.scenario_name);
+            self.stage.shows_rows = is_bundled;
         }
         // Whoever has typed statements goes on from there.
         if let Some(time_ns) = layout.typed_until_ns.filter(|_| self.history.is_resuming) {
-            self.shows_rows = true;
+            self.stage.shows_rows = true;
             self.player.send_to_worker(ToWorker::Pause);
-            self.opens_at.get_or_insert((time_ns, None));
+            self.arrival.opens_at.get_or_insert((time_ns, None));
         }
-        self.is_crowded = super::stage::is_crowded(&layout);
-        self.choose_board(&layout, is_new);
-        self.inspected = None;
+        self.stage.is_crowded = super::stage::is_crowded(&layout);
+        // A bundled scenario about zones opens as zone lanes. A user's own design opens as drawn.
+        let shows_lanes =
+            layout.is_about_zones && matches!(route::current(), Route::Scenario(_) | Route::Outage(_));
+        self.stage.adapt_to(&layout, is_new && !shows_lanes);
         let has_script = layout.has_script;
         self.player.opened(layout);
         if has_script {
-            self.opens_at = None;
+            self.arrival.opens_at = None;
             return self.leave_for(Deferred::ByHand { has_script });
         }
-        self.arrives_at = self.opens_at.take();
-        if let Some((time_ns, _)) = self.arrives_at {
+        self.arrival.arrives_at = self.arrival.opens_at.take();
+        if let Some((time_ns, _)) = self.arrival.arrives_at {
             self.send_to_worker(ToWorker::Seek { time_ns });
         }
         true
     }
 
     fn show(&mut self, frame: Frame) -> bool {
-        let is_shown = self.player.show(frame) && self.page == Page::Playground;
+        let is_shown = self.player.show(frame) && self.location.is_playground();
         let now_ns = self.player.run.as_ref().map_or(0, |run| run.moment.time_ns);
-        if now_ns > self.before_change.1 && !self.before_change.0.is_empty() {
-            self.before_change = Default::default();
-        }
-        match self.arrives_at.take_if(|(time_ns, _)| now_ns >= *time_ns) {
+        self.edits.advance_to(now_ns);
+        match self.arrival.arrives_at.take_if(|(time_ns, _)| now_ns >= *time_ns) {
             Some((_, Some(sight))) if is_shown => self.look(sight),
             _ => is_shown,
         }
@@ -129,15 +127,18 @@ impl App {
 
     /// Shows the worker's refusal of a command. If a link failed to open, returns to the gallery.
     fn refused(&mut self, why: String) -> bool {
-        self.latest_edit = None;
-        if let Some(then) = self.then.take() {
+        self.edits.command_refused();
+        if let Some(then) = self.arrival.then.take() {
             return self.run_deferred(then, None);
         }
-        (self.sizes_next, self.opens_at) = (None, None);
+        (self.sizes_next, self.arrival.opens_at) = (None, None);
         // The diagram dialog would wait forever and hide the error.
-        self.popup
+        self.overlays
+            .popup
             .take_if(|(popup, _)| matches!(popup, Popup::Evidence(_) | Popup::Trace(..) | Popup::Cause(..)));
-        if self.opening.take().is_some() && matches!(Route::current(), Route::Link(_) | Route::Traffic(_)) {
+        if self.arrival.opening.take().is_some()
+            && matches!(route::current(), Route::Link(_) | Route::Traffic(_))
+        {
             route::replace_with_link("/");
             self.go(Route::Gallery);
         }

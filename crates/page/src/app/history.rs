@@ -3,10 +3,11 @@
 //! The history is in the tab's session storage. Each board has its own entry, and all other runs share one.
 
 use super::App;
-use crate::route::Task;
-use crate::route::{self, Route};
+use crate::route;
 use crate::site::session_storage;
 use faultline_driver::protocol::{Resumption, Steps, ToWorker};
+use faultline_page_state::route::Route;
+use faultline_page_state::route::Task;
 
 #[derive(Default)]
 pub struct Stored {
@@ -16,6 +17,9 @@ pub struct Stored {
     pub is_sized: bool,
     /// Whether the worker may still replace the new run with the stored one, which has the commands.
     pub is_resuming: bool,
+    /// The URL fragment at the time of the user's last change to the run, such as an edit, a fault or a restart. From
+    /// then on, the URL tracks the run.
+    pub redrawn_at: Option<String>,
     pub can_undo: bool,
     pub can_redo: bool,
 }
@@ -34,7 +38,7 @@ fn key_of(route: &Route) -> String {
 impl App {
     /// Sends the stored undo history to the worker for the run that was just opened.
     pub(super) fn resume_history(&mut self) {
-        let route = Route::current();
+        let route = route::current();
         let (key, how) = match route {
             Route::Link(_) | Route::Traffic(_) if self.history.is_sized => {
                 (self.history.key.clone(), Resumption::Next)
@@ -44,7 +48,12 @@ impl App {
         };
         let earlier =
             session_storage().and_then(|storage| serde_json::from_str(&storage.get_item(&key).ok()??).ok());
-        self.history = Stored { key: key_of(&route), is_resuming: true, ..Stored::default() };
+        self.history = Stored {
+            key: key_of(&route),
+            is_resuming: true,
+            redrawn_at: self.history.redrawn_at.take(),
+            ..Stored::default()
+        };
         self.send_to_worker(ToWorker::Resume { earlier, how });
     }
 
@@ -56,17 +65,17 @@ impl App {
             .zip(serde_json::to_string(steps).ok())
             .map(|(storage, text)| storage.set_item(&self.history.key, &text));
         // The user may have navigated away meanwhile.
-        if self.redrawn_at == Some(route::hash()) {
+        if self.history.redrawn_at == Some(route::hash()) {
             // A share link in the URL describes the run before this change.
             route::hide_link();
             // A reload restores the run from the URL. All other boards are restored from storage.
             if matches!(
-                Route::current(),
+                route::current(),
                 Route::Start | Route::Scenario(_) | Route::Outage(_) | Route::Link(_)
             ) {
                 route::replace_with_link(&steps.now);
             }
-            self.redrawn_at = Some(route::hash());
+            self.history.redrawn_at = Some(route::hash());
         }
         true
     }

@@ -1,6 +1,6 @@
 //! Renders the open menu or dialog. At most one is open at a time.
 
-use super::{App, Page, Popup};
+use super::{App, Popup};
 use crate::board::Designs;
 use crate::breaking::BreakPanel;
 use crate::clipboard::ByHand;
@@ -13,7 +13,7 @@ use crate::playground::{
     AllCharts, BillPanel, DesignMenu, Explained, FileMenu, FilmDialog, Futures, Languages, Legend, MainMenu,
     NodeMenu, Playback, RecordedReport, Shortcuts, TrafficForm, reached,
 };
-use crate::run::{ClusterNow, Run};
+use faultline_page_state::run::{ClusterNow, Run};
 use faultline_words::explanation::Reason;
 use faultline_words::frame::ClusterLayout;
 use std::rc::Rc;
@@ -21,22 +21,22 @@ use yew::prelude::*;
 
 impl App {
     pub(super) fn popup(&self) -> Html {
-        let Some((popup, anchor)) = &self.popup else { return Html::default() };
+        let Some((popup, anchor)) = &self.overlays.popup else { return Html::default() };
         let (run, anchor, send) =
-            (self.player.run.as_ref().filter(|_| self.page == Page::Playground), *anchor, self.send.clone());
+            (self.player.run.as_ref().filter(|_| self.location.is_playground()), *anchor, self.send.clone());
         match (popup, run) {
             (Popup::Menu, _) => {
                 later!(panels, MainMenu { has_run: run.is_some(), theme: self.theme, anchor, send })
             }
             (Popup::Shortcuts, _) => {
-                later!(panels, Shortcuts { has_run: self.page == super::Page::Playground, send })
+                later!(panels, Shortcuts { has_run: self.location.is_playground(), send })
             }
             (Popup::Languages, _) => later!(panels, Languages { send }),
             (Popup::ByHand(what, text), _) => {
                 later!(panels, ByHand { what: *what, text: text.clone(), send })
             }
             (Popup::Designs, _) => {
-                later!(board, Designs { running: run.map(|_| self.running.clone()), send })
+                later!(board, Designs { running: run.map(|_| self.edits.running.clone()), send })
             }
             (_, Some(run)) => self.popup_of_run(run, popup, anchor),
             (_, None) => Html::default(),
@@ -51,7 +51,9 @@ impl App {
             Popup::Menu | Popup::Shortcuts | Popup::Languages | Popup::ByHand(..) | Popup::Designs => {
                 Html::default()
             }
-            Popup::Faults => later!(panels, AllFaults { of_counting: run.faults_of_counting(), send }),
+            Popup::Faults => {
+                later!(panels, AllFaults { of_counting: crate::faults::Kind::of_counting(run), send })
+            }
             Popup::Charts => later!(panels, AllCharts { data: self.player.charts.clone(), send }),
             Popup::Playback => {
                 let (asked_speed, seed, trace_hash, events) =
@@ -71,7 +73,7 @@ impl App {
             }
             &Popup::Design(cluster) => later!(
                 panels,
-                DesignMenu { layout, cluster, is_board: self.boards.has(cluster), anchor, send }
+                DesignMenu { layout, cluster, is_board: self.stage.boards.has(cluster), anchor, send }
             ),
             &Popup::Legend(cluster) => {
                 let now = run.clusters.get(usize::from(cluster)).cloned().unwrap_or_default();
@@ -117,7 +119,7 @@ impl App {
                         .iter()
                         .map(|cluster| faultline_texts::name(&cluster.name).to_string())
                         .collect(),
-                    worker_answer: self.worker_answer.clone(),
+                    worker_answer: self.overlays.worker_answer.clone(),
                     send,
                 }
             ),
@@ -126,14 +128,19 @@ impl App {
                 later!(finder, Explained { title, here, term, anchor, send })
             }
             Popup::Breaking | Popup::Fixing => {
-                let (cluster, fixes) =
-                    (self.boards.open.unwrap_or(0), matches!(self.popup, Some((Popup::Fixing, _))));
-                later!(breaking, BreakPanel { running: self.running.clone(), layout, cluster, fixes, send })
+                let (cluster, fixes) = (
+                    self.stage.boards.open.unwrap_or(0),
+                    matches!(self.overlays.popup, Some((Popup::Fixing, _))),
+                );
+                later!(
+                    breaking,
+                    BreakPanel { running: self.edits.running.clone(), layout, cluster, fixes, send }
+                )
             }
-            Popup::Traffic => later!(panels, TrafficForm { key_parts: self.key_parts, anchor, send }),
+            Popup::Traffic => later!(panels, TrafficForm { key_parts: self.files.key_parts, anchor, send }),
             Popup::Files => later!(panels, FileMenu { counts_views, anchor, send }),
             Popup::Film(link) => {
-                let (name, key_name) = (layout.scenario_name.clone(), self.typed_key.clone());
+                let (name, key_name) = (layout.scenario_name.clone(), self.stage.typed_key.clone());
                 later!(
                     film,
                     FilmDialog {
@@ -165,7 +172,7 @@ impl App {
         else {
             return Html::default();
         };
-        let (layout, answer, send) = (run.layout.clone(), self.trace.clone(), self.send.clone());
+        let (layout, answer, send) = (run.layout.clone(), self.overlays.trace.clone(), self.send.clone());
         later!(
             panels,
             TracePanel { cluster, layout, now: now.clone(), hue: *hue, question, cause, answer, send }

@@ -10,11 +10,11 @@ const PICTURE: Script = Script { name: "picture.js", event: "faultline-picture",
 impl App {
     /// Downloads a file that the worker has generated.
     pub(super) fn save_file(&mut self, name: &str, text: &str) -> bool {
-        self.notice = None;
+        self.overlays.notice = None;
         let Some(run) = &self.player.run else { return false };
         if download(&format!("{}-{name}", run.layout.scenario_name), text).is_none() {
             self.show_notice(text!("files.not-saved"), true);
-        } else if self.running.has_draft() {
+        } else if self.edits.running.has_draft() {
             self.show_notice(text!("files.saved-with-draft"), true);
         }
         true
@@ -25,7 +25,7 @@ impl App {
     pub(super) fn ask_for_file(&mut self, name: String) -> bool {
         self.send_to_worker(faultline_driver::protocol::ToWorker::File { name });
         self.show_notice(text!("files.preparing"), false);
-        self.notice_ends = None;
+        self.overlays.notice_ends = None;
         true
     }
 
@@ -38,8 +38,8 @@ impl App {
 
     /// Opens the dialog for a film, which replays the run from its share link.
     pub(super) fn open_film(&mut self, link: Option<String>) -> bool {
-        self.popup = link.map(|link| (Popup::Film(link.into()), None));
-        if self.popup.is_none() {
+        self.overlays.popup = link.map(|link| (Popup::Film(link.into()), None));
+        if self.overlays.popup.is_none() {
             self.show_notice(text!("film.no-link"), true);
         }
         true

@@ -11,16 +11,16 @@ impl App {
     /// Opens the search for a cheaper design of one cluster of the running scenario, including the user's
     /// edits.
     pub(super) fn right_size(&mut self, asked: (u8, Mode)) -> bool {
-        if self.running.text.is_empty() {
+        if self.edits.running.text.is_empty() {
             self.sizes_next = Some(asked);
             return false;
         }
         let Some(run) = &self.player.run else { return false };
         let seed = run.layout.seed;
-        let running = Rc::new(parse_tree(&self.running.text).unwrap_or_default());
+        let running = Rc::new(parse_tree(&self.edits.running.text).unwrap_or_default());
         let send = self.send.clone();
         let recorded = self.replayed();
-        let traffic = recorded.map(|(_, text)| (Rc::clone(text), self.key_parts));
+        let traffic = recorded.map(|(_, text)| (Rc::clone(text), self.files.key_parts));
         yew::platform::spawn_local(async move {
             let sizing = sizing::open(running, traffic, seed, asked, send.reform(Message::Sizing)).await;
             send.emit(Message::SizingOpened(sizing.ok().flatten()));

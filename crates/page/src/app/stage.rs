@@ -1,7 +1,7 @@
 //! The playground's layout: four headline questions, the pictures, the side rail and the timeline.
 
 use super::{App, Message};
-use crate::board::{BoardCommand, BoardEditors, Boards};
+use crate::board::{BoardCommand, BoardEditors};
 use crate::campaign::LevelPanel;
 use crate::challenge::ChallengePanel;
 use crate::faults::{FaultList, Palette};
@@ -12,11 +12,12 @@ use crate::playground::{
     Announcer, ClusterPanel, EndingPanel, InspectorPanel, LatestEvent, Questions, Story, TimeChart,
     TimeTools, Timeline, ToTry, Tools, Transport, ViolationButton, last_begun, reached,
 };
-use crate::route::{Route, Task};
 use crate::rows::{RowsPanel, Use};
-use crate::run::Run;
 use crate::view::{draw, draw_keyed};
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::boards::Boards;
+use faultline_page_state::route::{Route, Task};
+use faultline_page_state::run::Run;
 use faultline_picture::{Cards, shows_nodes};
 use faultline_texts::text;
 use faultline_words::frame::{ClusterLayout, Layout};
@@ -39,15 +40,15 @@ impl App {
         let (chosen, is_open) = self.question;
         html! {
             <>
-                if let Some((Task::Level, name)) = &self.task {
-                    { later!(campaign, LevelPanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
+                if let Some((Task::Level, name)) = self.location.task() {
+                    { later!(campaign, LevelPanel { name: name.to_string().into(), running: self.edits.running.clone(), send: self.send.clone() }) }
                 }
                 { draw(Questions {
                     layout: run.layout.clone(), hues: run.hues.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
-                    before_change: self.before_change.0.clone(), is_over: run.moment.is_finished, chosen, is_open, shown: self.shown, shown_beside: self.shown_beside(run), is_outdated: self.running.has_draft() && !self.running.rest_runs, send: self.send.clone(),
+                    before_change: self.edits.before_change(), is_over: run.moment.is_finished, chosen, is_open, shown: self.stage.shown, shown_beside: self.stage.shown_beside(run.clusters.len()), is_outdated: self.edits.running.has_draft() && !self.edits.running.rest_runs, send: self.send.clone(),
                 }) }
                 { self.stage(run) }
-                if self.is_presented {
+                if self.stage.is_presented {
                     <section class="told-now" aria-label={text!("story.title")}>
                         { later!(panels, LatestEvent { story: run.story.clone(), hues: run.hues.clone(), names: self.player.names.clone() }) }
                         <button aria-label={text!("transport.present-end")} title={text!("transport.present-end")}
@@ -60,32 +61,28 @@ impl App {
         }
     }
 
-    /// Returns the design whose picture stands beside the shown one, where only two fit.
-    fn shown_beside(&self, run: &Run) -> u8 {
-        let is_other = self.shown_before != self.shown && usize::from(self.shown_before) < run.clusters.len();
-        if is_other { self.shown_before } else { u8::from(self.shown == 0) }
-    }
-
     /// Returns the name of the followed key and the text in its field, if a picture shows a store from inside.
     fn followed_key(&self, run: &Run) -> Option<(String, String)> {
         let shows_store = |(index, cluster): (u8, &ClusterLayout)| {
-            let has_nodes = !self.boards.has(index) && shows_nodes(&run.layout, cluster);
+            let has_nodes = !self.stage.boards.has(index) && shows_nodes(&run.layout, cluster);
             cluster
                 .parts
                 .iter()
                 .any(|part| ["database", "ring"].contains(&part.kind.as_str()) && (has_nodes || part.is_open))
         };
         let name = run.clusters.first().map(|now| now.key.name.clone()).unwrap_or_default();
-        (0..).zip(&run.layout.clusters).any(shows_store).then(|| (name, self.typed_key.clone()))
+        (0..).zip(&run.layout.clusters).any(shows_store).then(|| (name, self.stage.typed_key.clone()))
     }
 
     fn stage(&self, run: &Run) -> Html {
         let arrangement = match run.clusters.len() {
-            2.. if self.boards.open.is_some() && !self.boards.are_beside => "one-in-front".to_string(),
+            2.. if self.stage.boards.open.is_some() && !self.stage.boards.are_beside => {
+                "one-in-front".to_string()
+            }
             clusters => format!("clusters-{clusters}"),
         };
         // Drawn designs are wide, so two of them are stacked, unless an open part makes them tall.
-        let shows_lanes = run.layout.is_about_zones && self.boards.open.is_none();
+        let shows_lanes = run.layout.is_about_zones && self.stage.boards.open.is_none();
         let is_tall = |cluster: &ClusterLayout| {
             run.clusters.len() == 2 && cluster.parts.iter().any(|part| part.is_open)
         };
@@ -95,19 +92,19 @@ impl App {
             "stage",
             arrangement,
             are_wide.then_some("of-drawings"),
-            self.is_crowded.then_some("crowded"),
-            self.shows_palette.then_some("with-palette"),
-            self.is_drawing.then_some("cutting"),
+            self.stage.is_crowded.then_some("crowded"),
+            self.stage.shows_palette.then_some("with-palette"),
+            self.stage.is_drawing.then_some("cutting"),
             self.has_rows(run).then_some("of-rows"),
         );
         html! {
             <main {class}>
-                if self.boards.are_there {
+                if self.stage.boards.are_there {
                     { later!(board, BoardEditors {
                         layout: run.layout.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),
                         parts: run.clusters.iter().map(|cluster| cluster.parts.clone()).collect(),
-                        requests: self.requests.clone(), hues: run.hues.clone(), progress: run.moment.progress(), running: self.running.clone(),
-                        interventions: self.interventions, faults_begun: self.faults_begun, boards: self.boards.clone(), shows_palette: self.shows_palette,
+                        requests: self.requests.clone(), hues: run.hues.clone(), progress: run.moment.progress(), running: self.edits.running.clone(),
+                        interventions: self.interventions, faults_begun: self.faults_begun, boards: self.stage.boards.clone(), shows_palette: self.stage.shows_palette,
                         order: self.order.clone(), send: self.send.clone(),
                     }) }
                 }
@@ -116,11 +113,11 @@ impl App {
                 if self.has_rows(run) { { self.rows(run) } }
                 { draw(Tools {
                     shows_rows: run.has_tables().then(|| self.has_rows(run)),
-                    shows_palette: self.shows_palette, shows_settings: self.boards.sought.is_some(), changed: self.changed, drawing: Some(Boards::open(&run.layout, self.shown, None)).filter(|boards| shows_lanes && boards.are_beside),
-                    followed_key: self.followed_key(run).filter(|_| !run.has_tables()), shown: self.shown, offers_by_hand: run.clusters.len() < 4 && !self.is_crowded && !run.has_tables(),
-                    is_own: matches!(Route::current(), Route::Build | Route::Link(_)), can_undo: self.history.can_undo, can_redo: self.history.can_redo, send: self.send.clone(),
+                    shows_palette: self.stage.shows_palette, shows_settings: self.stage.boards.sought.is_some(), changed: self.edits.changed, drawing: Some(Boards::open(&run.layout, self.stage.shown, None)).filter(|boards| shows_lanes && boards.are_beside),
+                    followed_key: self.followed_key(run).filter(|_| !run.has_tables()), shown: self.stage.shown, offers_by_hand: run.clusters.len() < 4 && !self.stage.is_crowded && !run.has_tables(),
+                    is_own: matches!(crate::route::current(), Route::Build | Route::Link(_)), can_undo: self.history.can_undo, can_redo: self.history.can_redo, send: self.send.clone(),
                 }) }
-                if self.is_drawing {
+                if self.stage.is_drawing {
                     <p class="drawing-hint" role="status">
                         { text!("app.draw-a-line") }
                         <button onclick={self.send.reform(|_| Message::StopDrawing)}>{ text!("app.draw-nothing") }</button>
@@ -132,11 +129,11 @@ impl App {
 
     /// Returns whether *Rows* stands in place of the pictures. New parts are dropped into a picture.
     fn has_rows(&self, run: &Run) -> bool {
-        self.shows_rows && run.has_tables() && !self.shows_palette
+        self.stage.shows_rows && run.has_tables() && !self.stage.shows_palette
     }
 
     fn rows(&self, run: &Run) -> Html {
-        let shown = self.shown.min(run.clusters.len() as u8 - 1);
+        let shown = self.stage.shown.min(run.clusters.len() as u8 - 1);
         let used_by = Use::Playground {
             show_design: self.send.reform(Message::ShowDesign),
             open_year: self.send.reform(move |_| Message::RightSize(shown, crate::sizing::Mode::Year)),
@@ -154,7 +151,7 @@ impl App {
     fn cluster(&self, run: &Run, index: usize) -> Html {
         let now = &run.clusters[index];
         let cluster = index as u8;
-        let inspected = self.inspected.as_ref().filter(|address| address.cluster == cluster);
+        let inspected = self.stage.inspected.as_ref().filter(|address| address.cluster == cluster);
         let selected = inspected.and_then(|address| address.nodes.first()).copied();
         let doubted =
             selected.and_then(|node| now.nodes.get(usize::from(node))).map(|node| node.believes_dead.clone());
@@ -165,12 +162,12 @@ impl App {
             now: now.clone(),
             selected,
             doubted: Rc::new(doubted.unwrap_or_default()),
-            is_drawing: self.is_drawing,
-            is_shown: cluster == self.shown,
-            is_beside_shown: cluster == self.shown_beside(run),
-            fits: self.fits,
+            is_drawing: self.stage.is_drawing,
+            is_shown: cluster == self.stage.shown,
+            is_beside_shown: cluster == self.stage.shown_beside(run.clusters.len()),
+            fits: self.stage.fits,
             fast: self.player.fast.clone(),
-            boards: self.boards.clone(),
+            boards: self.stage.boards.clone(),
             send: self.send.clone(),
         };
         draw_keyed(index, panel)
@@ -187,13 +184,13 @@ impl App {
             <aside class="rail" aria-label={text!("app.rail")}>
                 <div id="board-message"></div>
                 <div id="board-side"></div>
-                if let Some((Task::Challenge, name)) = &self.task {
-                    { later!(board, ChallengePanel { name: name.clone(), running: self.running.clone(), send: self.send.clone() }) }
-                } else if self.is_interviewed {
-                    { self.interview() }
-                } else if self.task.is_none() && outage::is_name(&run.layout.scenario_name) {
+                if let Some((Task::Challenge, name)) = self.location.task() {
+                    { later!(board, ChallengePanel { name: name.to_string().into(), running: self.edits.running.clone(), send: self.send.clone() }) }
+                } else if let Route::Interview(path) = self.location.shown() {
+                    { self.interview(path) }
+                } else if !self.location.has_board() && outage::is_name(&run.layout.scenario_name) {
                     { later!(board, OutagePanel {
-                        name: run.layout.scenario_name.clone(), question: about, running: self.running.clone(), send: self.send.clone(),
+                        name: run.layout.scenario_name.clone(), question: about, running: self.edits.running.clone(), send: self.send.clone(),
                     }) }
                 } else if !about.is_empty() {
                     <p class="about">{ about }</p>
@@ -211,7 +208,7 @@ impl App {
                     faults: run.faults.clone(), names: self.player.names.clone(),
                     now_s: run.moment.time_ns / 1_000_000_000, send: self.send.clone(),
                 }) }
-                if let Some(address) = &self.inspected {
+                if let Some(address) = &self.stage.inspected {
                     { later!(panels, InspectorPanel {
                         address: address.clone(), layout: run.layout.clone(), inspector: run.inspector.clone(),
                         send: self.send.clone(),

@@ -2,9 +2,10 @@
 
 use super::compared::Toast;
 use super::state::Editor;
-use super::{BoardEditor, BoardEditors, Boards};
+use super::{BoardEditor, BoardEditors};
 use crate::app::Message;
 use faultline_board::{duplicate_design, remove_design, rename_design};
+use faultline_page_state::boards::Boards;
 use faultline_scenario as scenario;
 use faultline_texts::text;
 use serde_json::Value;

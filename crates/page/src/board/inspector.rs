@@ -12,13 +12,13 @@ use crate::design::{Change, Design, SettingRows};
 use crate::dialog;
 use crate::icon::icon;
 use crate::name_field::{NameField, name_field};
-use crate::route::Route;
-use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_board::load::load_as_typed;
 use faultline_board::user_groups::{has_several_users, load_of, requests_of};
 use faultline_board::wire::why_not;
 use faultline_board::{Drawing, Kind};
+use faultline_page_state::route::Route;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::systems::KINDS;
 use faultline_texts::text;
 use web_sys::{HtmlInputElement, HtmlSelectElement, MouseEvent};
@@ -82,7 +82,7 @@ impl Editor {
     }
 
     fn part_panel(&self, props: &BoardEditor, key: &str, kind: Kind, drawing: &Drawing) -> Html {
-        let is_interview = matches!(Route::current(), Route::Interview(_));
+        let is_interview = matches!(crate::route::current(), Route::Interview(_));
         let has_own_traffic = !is_interview && !is_level();
         let running =
             self.cluster(props).and_then(|cluster| cluster.parts.iter().find(|part| part.key == key));

@@ -51,67 +51,17 @@ pub use refused::in_board_words;
 pub use saved_designs::Designs;
 pub use saving::save_drawing;
 
-use super::app::Message;
-use super::running::Running;
-use super::shared::Shared;
-use super::view::View;
+use crate::app::Message;
 use crate::in_later_part;
+use crate::view::View;
+use faultline_page_state::boards::Boards;
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use faultline_session::request_figures::DesignRequests;
 use faultline_words::frame::{Figures, Layout, PartFrame};
 use std::rc::Rc;
 use wasm_split_helpers::SplitLoaderError;
 use yew::prelude::*;
-
-/// Which of a run's designs are open for editing. Each design has its own drawing area, called a board.
-#[derive(Clone, PartialEq, Default)]
-pub struct Boards {
-    /// Whether the design editor is mounted. It stays mounted once opened, to keep its state.
-    pub are_there: bool,
-    /// Index of the most recently opened design, or `None` if no design is editable.
-    pub open: Option<u8>,
-    /// Whether all designs are editable side by side. Otherwise the open design is in front.
-    pub are_beside: bool,
-    /// The setting path or search text that the settings panel opens with, possibly empty. `None` if the
-    /// panel is closed.
-    pub sought: Option<AttrValue>,
-    /// A changed scenario (JSON) that the board applies as its next undoable edit.
-    pub proposed: Option<AttrValue>,
-    /// What the board says about that edit.
-    pub announcement: AttrValue,
-}
-
-impl Boards {
-    /// Opens one design in front of the others, or none.
-    pub fn one(open: Option<u8>, sought: Option<AttrValue>) -> Boards {
-        Boards {
-            are_there: true,
-            open,
-            are_beside: false,
-            sought,
-            proposed: None,
-            announcement: AttrValue::default(),
-        }
-    }
-
-    /// Opens a design for editing. If no design is a prebuilt cluster, all are small enough to be edited side
-    /// by side.
-    pub fn open(layout: &Layout, open: u8, sought: Option<AttrValue>) -> Boards {
-        let are_beside = layout.clusters.iter().all(|cluster| cluster.kind == "design");
-        Boards {
-            are_there: true,
-            open: Some(open),
-            are_beside,
-            sought,
-            proposed: None,
-            announcement: AttrValue::default(),
-        }
-    }
-
-    /// Returns whether the design with this index is editable.
-    pub fn has(&self, cluster: u8) -> bool {
-        self.open.is_some_and(|open| self.are_beside || open == cluster)
-    }
-}
 
 /// A command from a menu or shortcut to the design editor. A command that names no component applies to the
 /// selection.

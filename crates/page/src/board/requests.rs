@@ -3,13 +3,13 @@
 use super::BoardEditor;
 use super::act::Act;
 use super::state::Editor;
-use crate::route::Route;
 use crate::typed_text::KeepTyped;
 use crate::view::{View, draw};
 use faultline_board::Drawing;
 use faultline_board::holders::{Holders, hold, place_new_kinds};
 use faultline_board::ready_made::ReadyMade;
 use faultline_board::requests::{requests_of, sql_of, warnings, write_requests};
+use faultline_page_state::route::Route;
 use faultline_texts::text;
 use serde_json::Value;
 use web_sys::{HtmlSelectElement, HtmlTextAreaElement};
@@ -51,7 +51,7 @@ impl View for Requests {
             <details class="board-asked" open={self.is_open || !self.written.is_empty()}>
                 <summary>{ text!("board.steps") }</summary>
                 // An interview accepts only its own kinds of request.
-                if !matches!(Route::current(), Route::Interview(_)) {
+                if !matches!(crate::route::current(), Route::Interview(_)) {
                     <div class="board-ways" role="group" aria-label={text!("board.ready")}>{ for ReadyMade::ALL.map(ready) }</div>
                 }
                 <p id="asked-about">{ text!("board.steps-about") }</p>

@@ -3,11 +3,12 @@
 use super::compared::{Baseline, Toast};
 use super::state::{Editor, designs, text_of};
 use super::{BoardEditor, BoardEditors, persistence, start};
-use crate::app::{Message, lay_out_all};
+use crate::app::Message;
 use crate::design::{Change, Design};
-use crate::route::Route;
-use crate::shared::Shared;
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::edits::lay_out_all;
+use faultline_page_state::route::Route;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::{as_on_board, with_defaults};
 use faultline_scenario::equivalence::run_alike;

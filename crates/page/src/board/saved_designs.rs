@@ -6,13 +6,13 @@ use super::{BoardCommand, persistence, start};
 use crate::app::Message;
 use crate::dialog::Dialog;
 use crate::name_field::{NameField, name_field};
-use crate::route::Route;
-use crate::running::Running;
-use crate::shared::Shared;
 use crate::storage::{self, keys};
 use crate::view::View;
 use faultline_board::Drawing;
 use faultline_board::layout::{BoxRequest, Pair, arrange, seen};
+use faultline_page_state::route::Route;
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::document::parse_tree;
 use faultline_scenario::draft::as_on_board;
 use faultline_texts::text;
@@ -49,7 +49,7 @@ enum LastAction {
 #[component]
 fn SavedDesigns(props: &Designs) -> Html {
     let last = use_state(LastAction::default);
-    let is_on_board = Route::current() == Route::Build && props.running.is_some();
+    let is_on_board = crate::route::current() == Route::Build && props.running.is_some();
     let running =
         props.running.as_ref().map(|running| running.kept.to_string()).filter(|kept| !kept.is_empty());
     let open = if is_on_board { running.clone() } else { persistence::kept(&Route::Build) };

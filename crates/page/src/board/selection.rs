@@ -5,12 +5,13 @@ use super::compared::Toast;
 use super::drag::touches;
 use super::layer::grip_id;
 use super::state::Editor;
-use crate::app::{Message, NodeAddress, Popup};
+use crate::app::{Message, Popup};
 use crate::dialog::Anchor;
 use crate::name_field::field_id;
 use faultline_board::Clipping;
 use faultline_board::Drawing;
 use faultline_board::layout::{Pair, Placed, place_seen};
+use faultline_page_state::stage::NodeAddress;
 use faultline_texts::text;
 use std::cell::RefCell;
 

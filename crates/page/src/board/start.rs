@@ -4,11 +4,11 @@ use super::act::Act;
 use super::persistence::kept;
 use super::state::Editor;
 use crate::app::Message;
-use crate::route::Route;
 use crate::{gallery, site};
 use faultline_board::{Drawing, Kind};
 use faultline_driver::protocol::ToWorker;
 use faultline_learn::translation::SCENARIOS;
+use faultline_page_state::route::Route;
 use faultline_scenario as scenario;
 use faultline_scenario::design::draw;
 use faultline_scenario::schema::ClusterSection;
@@ -53,7 +53,7 @@ pub fn written_out(text: &str) -> Result<String, String> {
 
 fn open(send: &Callback<Message>, scenario: String) {
     // The user may have navigated away meanwhile.
-    if Route::current() == Route::Build {
+    if crate::route::current() == Route::Build {
         send.emit(Message::Send(ToWorker::Open { scenario, seed: None, commands: Vec::new(), play: true }));
     }
 }
@@ -109,9 +109,12 @@ impl Editor {
             self.act.emit(if all.boards.announcement.is_empty() {
                 Act::Fetched(written_out(scenario))
             } else {
-                Act::Proposed(scenario.clone(), all.boards.announcement.clone())
+                Act::Proposed(scenario.clone().into(), all.boards.announcement.clone().into())
             });
-            all.send.emit(Message::ShowBoards(super::Boards { proposed: None, ..all.boards.clone() }));
+            all.send.emit(Message::ShowBoards(faultline_page_state::boards::Boards {
+                proposed: None,
+                ..all.boards.clone()
+            }));
         }
     }
 
@@ -122,7 +125,7 @@ impl Editor {
             html! { <button {onclick}>{ words }</button> }
         };
         // In an interview nothing hands the candidate a design.
-        if matches!(Route::current(), Route::Interview(_)) {
+        if matches!(crate::route::current(), Route::Interview(_)) {
             return html! { <div class="board-start"><p>{ text!("room.empty-board") }</p></div> };
         }
         // A bundled scenario would replace all designs.

@@ -11,10 +11,9 @@ use super::palette::NewPart;
 use super::paths::Paths;
 use super::selection::Selected;
 use super::surface::Surface;
-use super::{BoardEditor, BoardEditors, Boards, persistence, scenario};
+use super::{BoardEditor, BoardEditors, persistence, scenario};
 use crate::app::Message;
 use crate::design::{self, Change, Design, SwitchId};
-use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::{gallery, instance, route};
 use faultline_board::conversion::Detour;
@@ -23,6 +22,9 @@ use faultline_board::replication::{RAFT_FOLLOWERS, add_raft_followers};
 use faultline_board::user_groups::{follow_drawing, scale_load_of};
 use faultline_board::wire::is_way_of_events;
 use faultline_board::{Drawing, Kind};
+use faultline_page_state::boards::Boards;
+use faultline_page_state::route::Route;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::equivalence::run_alike;
 use faultline_texts::text;
 use faultline_words::frame::ClusterLayout;
@@ -86,7 +88,7 @@ pub struct Editor {
     /// Whether the edited scenario behaves like the scenario as it was opened.
     pub is_as_opened: bool,
     /// The route at which the board was opened, which determines its storage key.
-    pub home: route::Route,
+    pub home: Route,
     /// Whether the last edit came from another browser tab.
     pub follows_other_tab: bool,
     _on_storage: Option<EventListener>,
@@ -110,7 +112,7 @@ impl Component for Editor {
             change: act.reform(Act::Set),
             watch: SizeWatch::new(act.reform(|()| Act::Resized)),
             follows_other_tab: false,
-            _on_storage: persistence::watch_other_tabs(&route::Route::current(), &act),
+            _on_storage: persistence::watch_other_tabs(&route::current(), &act),
             _on_page: listen(&act),
             act,
             surfaces: Vec::new(),
@@ -140,7 +142,7 @@ impl Component for Editor {
             scenarios: Vec::new(),
             opened_draft: None,
             is_as_opened: true,
-            home: route::Route::current(),
+            home: route::current(),
         };
         if !props.running.text.is_empty() {
             editor.read(props);
@@ -281,7 +283,7 @@ impl Editor {
     /// Returns the part to which a new one is wired: the selected one. On a stored board that was just opened, the drawing
     /// goes on from its last wire.
     pub fn anchor(&self, props: &BoardEditor) -> Option<String> {
-        let is_resumed = !self.has_selected && self.home == route::Route::Build;
+        let is_resumed = !self.has_selected && self.home == Route::Build;
         let last_wired = || self.drawing(props).wires().last().map(|(_, to)| to.to_string());
         self.selected.one().map(str::to_string).or_else(|| last_wired().filter(|_| is_resumed))
     }
@@ -402,7 +404,7 @@ impl Editor {
                     // Traffic is edited on the users part. Reset it when the board is emptied, or hidden
                     // settings could reject the next drawing.
                     if drawing.parts().is_empty()
-                        && self.home == route::Route::Build
+                        && self.home == Route::Build
                         && designs(&draft).len() == 1
                         && !self.drawing(props).parts().is_empty()
                     {
@@ -416,7 +418,7 @@ impl Editor {
 
     /// Returns whether edits may change the traffic. In challenges and interviews it is given.
     pub(super) fn can_change_workload(&self) -> bool {
-        !matches!(self.home, route::Route::Task(..) | route::Route::Interview(_))
+        !matches!(self.home, Route::Task(..) | Route::Interview(_))
     }
 
     /// Shows why an edit was rejected. Cancels the pending before-and-after comparison, which would overwrite

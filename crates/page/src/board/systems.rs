@@ -3,8 +3,8 @@
 
 use crate::design::{Change, Design};
 use crate::playground::marked;
-use crate::shared::Shared;
 use crate::site;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::document::{parse_tree, read};
 use faultline_scenario::systems::System;
 use faultline_texts::text;

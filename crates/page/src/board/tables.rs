@@ -1,11 +1,12 @@
 //! Opens *Tables* over the board, and applies its edits.
 
+use super::BoardEditors;
 use super::act::Act;
 use super::state::{Editor, designs};
-use super::{BoardEditors, Boards};
 use crate::app::Message;
 use crate::later::later;
 use crate::tables::TablesDialog;
+use faultline_page_state::boards::Boards;
 use serde_json::Value;
 use yew::prelude::*;
 
@@ -54,8 +55,10 @@ impl Editor {
         } else {
             // The dialog takes the scenario back when it gets a new copy.
             let draft = std::rc::Rc::new((*self.design.draft).clone());
-            self.design =
-                crate::shared::Shared::new(crate::design::Design { draft, ..(*self.design).clone() });
+            self.design = faultline_page_state::shared::Shared::new(crate::design::Design {
+                draft,
+                ..(*self.design).clone()
+            });
         }
     }
 }

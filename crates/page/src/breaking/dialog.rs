@@ -7,11 +7,11 @@ use super::inquiry::Inquiry;
 use super::{BreakPanel, fixes, using, weak_spots};
 use crate::app::Message;
 use crate::dialog::Dialog;
-use crate::route::Route;
 use crate::worker_pool::WorkerEvent;
 use faultline_driver::protocol::ToWorker;
 use faultline_harden::Step;
 use faultline_jobs::JobSource;
+use faultline_page_state::route::Route;
 use faultline_scenario::{self as scenario, Scenario};
 use faultline_texts::text;
 use faultline_words::titles::Titles;
@@ -160,7 +160,7 @@ impl Component for Breaking {
         html! {
             <Dialog title={if context.props().fixes { text!("harden.make-it-hold") } else { text!("break.title") }} class={classes!("breaking")} on_close={send.reform(|()| Message::ClosePopup)}>
                 <div class="breaking-body" ref={self.body.clone()} tabindex="-1">
-                    if matches!(Route::current(), Route::Traffic(_)) { <p class="hint">{ text!("break.recorded") }</p> }
+                    if matches!(crate::route::current(), Route::Traffic(_)) { <p class="hint">{ text!("break.recorded") }</p> }
                     if context.props().running.refusal.is_some() { <p class="refusal">{ text!("break.not-as-drawn") }</p> }
                     if let Some(inquiry) = &self.inquiry { { results(inquiry, self.is_in_copy, &act, send) } }
                     else if let Some(form) = &self.form { { form.view(&act) } }
@@ -185,7 +185,7 @@ impl Breaking {
 /// Whether a scenario is a copy that was opened from an inquiry's results: one of its runs, or a comparison.
 fn is_opened_from(inquiry: &Inquiry, scenario: &Scenario) -> bool {
     let request = inquiry.request();
-    matches!(Route::current(), Route::Link(_))
+    matches!(crate::route::current(), Route::Link(_))
         && (&scenario.name, &scenario.workload) == (&request.scenario.name, &request.scenario.workload)
         && scenario.clusters.first() == request.scenario.clusters.get(request.cluster)
 }
@@ -217,7 +217,7 @@ fn results(inquiry: &Inquiry, is_in_copy: bool, act: &Callback<Act>, send: &Call
             </div>
             if inquiry.has_work() || can_fix {
                 <div class="doing">
-                    if can_fix && !Route::current().is_graded() { <button class="primary" onclick={act.reform(|_| Act::MakeItHold)}>{ text!("harden.make-it-hold") }</button> }
+                    if can_fix && !crate::route::current().is_graded() { <button class="primary" onclick={act.reform(|_| Act::MakeItHold)}>{ text!("harden.make-it-hold") }</button> }
                     if can_fix && inquiry.searches.is_empty() { <button onclick={act.reform(|_| Act::FindSmallest)}>{ text!("harden.find-smallest") }</button> }
                     if !hardening.is_over() {
                         <label class="progress">

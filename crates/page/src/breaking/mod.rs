@@ -16,10 +16,10 @@ mod weak_spots;
 
 pub use attacked::Attacked;
 
-use super::app::Message;
-use super::running::Running;
-use super::shared::Shared;
-use super::view::View;
+use crate::app::Message;
+use crate::view::View;
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use faultline_words::frame::Layout;
 use yew::prelude::*;
 

@@ -3,7 +3,7 @@
 use super::BreakPanel;
 use super::inquiry::Inquiry;
 use crate::app::Message;
-use crate::board::Boards;
+use faultline_page_state::boards::Boards;
 use faultline_scenario::document::parse_tree;
 use faultline_session::link::ShareLink;
 use faultline_texts::text;

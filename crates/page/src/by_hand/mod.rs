@@ -18,7 +18,6 @@ pub use anomalies::AnomaliesPage;
 
 use crate::design::{self, Change, Design};
 use crate::figure::{self, FigureOutcome, VisibilityWatch};
-use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use crate::view::View;
 use crate::worker_link::WorkerLink;
@@ -32,6 +31,7 @@ use faultline_driver::question::{Answer, Question};
 use faultline_learn::figure::Figure;
 use faultline_learn::task::Attempt;
 use faultline_learn::trial::resumed;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::parse::from_tree;
 use faultline_scenario::script::{Action, Step, Verb};
 use faultline_scenario::{Scenario, ScenarioError};

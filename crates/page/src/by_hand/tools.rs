@@ -4,9 +4,9 @@
 use super::{Act, ByHand, Open};
 use crate::design::{Change, Design, SettingRows};
 use crate::download::download;
-use crate::shared::Shared;
 use crate::view::{View, draw};
 use faultline_by_hand::edit::{self, Second};
+use faultline_page_state::shared::Shared;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_texts::text;
 use yew::prelude::*;

@@ -11,15 +11,15 @@ mod view;
 
 use crate::app::{Begin, Message};
 use crate::board::persistence::kept;
-use crate::route::{Route, Task};
-use crate::running::Running;
-use crate::shared::Shared;
 use crate::view::View;
 use crate::{gallery, in_later_part, site};
 use faultline_campaign::level::Level;
 use faultline_campaign::shown::shown;
 use faultline_campaign::stage::Stage;
 use faultline_learn::listing::Entry;
+use faultline_page_state::route::{Route, Task};
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::parse::read_file;
 use faultline_texts::text;
 use serde_json::Value;

@@ -1,6 +1,6 @@
 //! Which parts and settings the board offers. In a level, those are only the ones that it has revealed.
 
-use crate::route::{Route, Task};
+use faultline_page_state::route::{Route, Task};
 use std::cell::RefCell;
 use std::collections::BTreeSet;
 
@@ -14,7 +14,7 @@ pub fn reveal(names: BTreeSet<String>) {
 }
 
 pub fn is_level() -> bool {
-    matches!(Route::current(), Route::Task(Task::Level, _))
+    matches!(crate::route::current(), Route::Task(Task::Level, _))
 }
 
 /// Takes a kind of part, such as `cache`, or a setting, such as `database.replicas`.

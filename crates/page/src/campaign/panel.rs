@@ -2,11 +2,12 @@
 
 use super::{LevelPanel, OPENED, Opened, progress};
 use crate::app::Message;
-use crate::board::{Boards, in_board_words};
+use crate::board::in_board_words;
 use crate::judging::RESULTS;
 use faultline_campaign::attempt::{Attempt, Refusal, Scope, Standing, without_board};
 use faultline_campaign::comparison::{Alternative, alternative};
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::boards::Boards;
 use faultline_scenario::document::parse_tree;
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -169,7 +170,7 @@ impl Panel {
         let send = |message| props.send.emit(message);
         match scenario {
             Ok(scenario) => {
-                crate::board::persistence::keep(&crate::route::Route::current(), &scenario);
+                crate::board::persistence::keep(&crate::route::current(), &scenario);
                 send(Message::Send(ToWorker::Redesign { scenario }));
                 send(Message::ShowBoards(Boards { are_beside: true, ..Boards::one(Some(0), None) }));
                 send(Message::Send(ToWorker::Play));

@@ -9,15 +9,15 @@ mod list;
 mod panel;
 pub mod won;
 
-use super::app::{Begin, Message};
-use super::board::persistence::kept;
-use super::route::{Route, Task};
-use super::running::Running;
-use super::shared::Shared;
-use super::site;
-use super::view::View;
+use crate::app::{Begin, Message};
+use crate::board::persistence::kept;
 use crate::in_later_part;
+use crate::site;
+use crate::view::View;
 use faultline_challenge::file::Challenge;
+use faultline_page_state::route::{Route, Task};
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use faultline_texts::text;
 use wasm_split_helpers::SplitLoaderError;
 use yew::prelude::*;
@@ -65,7 +65,7 @@ fn opening(challenge: &Challenge) -> Result<String, String> {
 }
 
 async fn read(name: &str) -> Result<Challenge, String> {
-    if !super::gallery::is_name(name) {
+    if !crate::gallery::is_name(name) {
         return Err(text!("challenge.none-such", name));
     }
     let text = site::read(&format!("{FOLDER}/{name}.json")).await?;

@@ -2,7 +2,6 @@
 
 use super::{ChallengePanel, opening, read, won};
 use crate::app::Message;
-use crate::board::Boards;
 use crate::icon::icon;
 use crate::judging::{RESULTS, Working, mark};
 use faultline_challenge::attempt::AttemptResult;
@@ -10,6 +9,7 @@ use faultline_challenge::file::Challenge;
 use faultline_judge::goal::{Goal, Judged, word};
 use faultline_judge::rules::design_in;
 use faultline_judge::work::{Results, Work};
+use faultline_page_state::boards::Boards;
 use faultline_scenario::{Scenario, ScenarioError};
 use faultline_texts::text;
 use std::rc::Rc;

@@ -3,7 +3,7 @@
 //! The switches are data: `static/switches.json` is generated from the settings' declarations
 //! (`crates/scenario/src/switches.rs`) and loaded on first use. [`scope`] and [`switch`] locate a switch's
 //! value in a scenario, [`state`] tracks edits that are not running yet, and [`row`] renders a switch. Both
-//! [`board`](super::board) and live figures show switches. The worker decides whether a scenario can run.
+//! [`board`](crate::board) and live figures show switches. The worker decides whether a scenario can run.
 
 mod differences;
 mod row;
@@ -11,7 +11,7 @@ mod scope;
 mod state;
 mod switch;
 
-use super::site;
+use crate::site;
 use faultline_texts::{language, text};
 use serde_json::Value;
 use std::cell::RefCell;

@@ -4,7 +4,7 @@ use super::state::{Change, Design, differs};
 use super::switch::Switch;
 use crate::number_field::NumberField;
 use crate::playground::marked;
-use crate::shared::Shared;
+use faultline_page_state::shared::Shared;
 use faultline_quantity::typed::{Field, Typed};
 use faultline_texts::text;
 use gloo::timers::callback::Timeout;

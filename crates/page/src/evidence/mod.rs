@@ -9,12 +9,12 @@ mod panel;
 mod smaller;
 mod trace;
 
-use super::site;
 use crate::by_hand::FollowedWrite;
 use crate::download::download;
 use crate::later::later;
 use crate::playground::marked;
 use crate::share_bar::share_bar;
+use crate::site;
 use faultline_driver::question::Picture;
 use faultline_texts::text;
 use std::rc::Rc;

@@ -180,12 +180,15 @@ impl Kind {
         Kind::ALL.iter().copied().filter(move |kind| kind.appearance().category == category)
     }
 
-    /// Returns the counting-service faults that apply to this layout.
-    pub fn of_counting(layout: &Layout) -> Vec<Kind> {
+    /// Returns the counting-service faults that apply to a run. Empty if it has no counting workers.
+    pub fn of_counting(run: &faultline_page_state::run::Run) -> Vec<Kind> {
+        let (layout, counts) =
+            (&run.layout, run.clusters.iter().any(|cluster| !cluster.partitions.is_empty()));
         let has = |role: &str| {
             layout.clusters.iter().flat_map(|cluster| &cluster.nodes).any(|node| node.role == role)
         };
         let applies = |kind: &Kind| match kind {
+            _ if !counts => false,
             Kind::DatabaseDown | Kind::SlowDatabase | Kind::Rename | Kind::AddField => has(READER),
             Kind::Rebalance => has(BROKER),
             _ => true,

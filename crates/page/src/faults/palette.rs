@@ -4,7 +4,6 @@ use super::kind::{Category, Kind};
 use crate::app::{Message, Popup};
 use crate::dialog::{self, Dialog};
 use crate::icon::icon;
-use crate::route::Route;
 use crate::view::View;
 use faultline_driver::protocol::ToWorker;
 use faultline_texts::text;
@@ -46,7 +45,7 @@ impl View for Palette {
                 }
                 <div class="verbs breaker">
                     <button class="primary" aria-haspopup="dialog" title={text!("break.about")} onclick={opens(&self.send, Popup::Breaking)}>{ text!("break.title") }</button>
-                    if !Route::current().is_graded() {
+                    if !crate::route::current().is_graded() {
                         <button class="primary" aria-haspopup="dialog" title={text!("harden.about")} onclick={opens(&self.send, Popup::Fixing)}>{ text!("harden.make-it-hold") }</button>
                     }
                 </div>

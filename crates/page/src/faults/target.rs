@@ -260,7 +260,7 @@ pub fn other_zones(layout: &Layout, zones: &[String]) -> Selector {
 #[derive(PartialEq)]
 pub struct TargetList {
     pub label: AttrValue,
-    pub layout: crate::shared::Shared<Layout>,
+    pub layout: faultline_page_state::shared::Shared<Layout>,
     pub with_everything: bool,
     pub value: AttrValue,
     pub on_choose: Callback<String>,

@@ -8,9 +8,10 @@
 
 use super::{LiveFigure, Props};
 use crate::learn::framed;
-use crate::route::{self, Route};
+use crate::route;
 use crate::theme::Theme;
 use faultline_learn::figure::{Control, Figure};
+use faultline_page_state::route::Route;
 use faultline_scenario::document;
 use faultline_texts::text;
 use gloo::events::EventListener;

@@ -3,12 +3,12 @@
 mod entry;
 
 use crate::app::{Message, Popup};
-use crate::board::Boards;
 use crate::dialog::Dialog;
 use crate::faults::{Category, Kind};
 use crate::route;
 use crate::view::View;
 use entry::{Entry, To, found};
+use faultline_page_state::boards::Boards;
 use faultline_texts::text;
 use std::cell::RefCell;
 use std::rc::Rc;

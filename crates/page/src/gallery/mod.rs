@@ -6,7 +6,7 @@ mod design_sketch;
 mod sketch;
 mod view;
 
-use super::site;
+use crate::site;
 use faultline_texts::text;
 
 pub use card::{Card, Listed};

@@ -20,10 +20,10 @@ mod tables;
 mod talk;
 mod verdict;
 
-use super::app::Message;
-use super::running::Running;
-use super::shared::Shared;
-use super::view::View;
+use crate::app::Message;
+use crate::view::View;
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use yew::prelude::*;
 
 /// The interview view, shown as a page or beside the board.

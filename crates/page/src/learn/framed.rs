@@ -9,8 +9,8 @@ use super::progress::Achieved;
 use super::state::Learn;
 use crate::by_hand::ByHandPage;
 use crate::later::later;
-use crate::route::Route;
 use crate::{plan, study};
+use faultline_page_state::route::Route;
 use faultline_texts::text;
 use gloo::events::EventListener;
 use serde_json::json;
@@ -20,7 +20,7 @@ use yew::prelude::*;
 /// Renders the lesson, study plan, exercise or request script that the SCORM package or URL names. Returns
 /// `false` if neither names any.
 pub fn start(app: &Element) -> bool {
-    let home = match (attribute("data-lesson"), attribute("data-plan"), Route::current()) {
+    let home = match (attribute("data-lesson"), attribute("data-plan"), crate::route::current()) {
         (Some(name), ..) => Route::Learn(name),
         (_, Some(name), _) => Route::Study(format!("plan/{name}")),
         (.., Route::Learn(name)) if name.is_empty() => return false,
@@ -106,7 +106,7 @@ impl Component for Framed {
             "refused" => ("alert", text!("course.refused")),
             _ => ("alert", text!("course.missing")),
         });
-        let route = match Route::current() {
+        let route = match crate::route::current() {
             route @ (Route::Learn(_) | Route::Study(_)) if has_plan() => route,
             _ => context.props().home.clone(),
         };

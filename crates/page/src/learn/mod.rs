@@ -27,9 +27,9 @@ mod submission_view;
 mod task;
 pub mod words;
 
-use super::later::later;
-use super::teach::{self, TeachPage};
-use super::view::View;
+use crate::later::later;
+use crate::teach::{self, TeachPage};
+use crate::view::View;
 use yew::prelude::*;
 
 pub use faultline_learn::listing::{Entry, chapters};

@@ -13,10 +13,10 @@ mod trails;
 
 use crate::picture::Cut;
 use crate::player::now_ms;
-use crate::shared::Shared;
 use crate::theme::{self, Colours};
 use clock::Clock;
 use cluster_canvas::ClusterCanvas;
+use faultline_page_state::shared::Shared;
 use faultline_picture::Cards;
 use faultline_session::frames::Frame;
 use std::cell::RefCell;

@@ -23,15 +23,14 @@
 
 mod imported;
 
-use super::app::{Message, Replay};
-use super::evidence::HistoryPanel;
-use super::gallery;
-use super::learn::hand_in_panel;
-use super::route::Route;
-use super::site;
-use super::teach::{self, folders::is_folder, inbox};
-use super::view::draw;
+use crate::app::{Message, Replay};
+use crate::evidence::HistoryPanel;
+use crate::gallery;
 use crate::in_later_part;
+use crate::learn::hand_in_panel;
+use crate::site;
+use crate::teach::{self, folders::is_folder, inbox};
+use crate::view::draw;
 use faultline_file_kind::{Kind, Opened, Other, recognise};
 use faultline_guided as guided;
 use faultline_interview::question::{Question, is_guided};
@@ -40,6 +39,7 @@ use faultline_learn::lab;
 use faultline_learn::lesson::Lesson;
 use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::is_submission;
+use faultline_page_state::route::Route;
 use faultline_scenario::{self as scenario, Scenario, document};
 use faultline_session::link::ShareLink;
 use faultline_texts::{text, with_readable_error};
@@ -94,7 +94,7 @@ in_later_part! {
 }
 
 async fn open(files: &[File], send: &Callback<Message>) -> Result<Message, String> {
-    if files.iter().any(is_folder) || Route::current() == Route::Learn(teach::PATH.to_string()) {
+    if files.iter().any(is_folder) || crate::route::current() == Route::Learn(teach::PATH.to_string()) {
         return for_teacher(files).await;
     }
     let mut read_files = Vec::new();
@@ -224,7 +224,7 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
             let plan = with_readable_error(|| Plan::parse(&text)).map_err(|error| broken(kind, &error))?;
             let link = with_readable_error(|| plan.to_link()).map_err(|error| broken(kind, &error))?;
             crate::plan::own::adopt(&plan, None);
-            let is_editing = matches!(Route::current(), Route::Study(path) if path == "plan/new" || path.ends_with("/edit"));
+            let is_editing = matches!(crate::route::current(), Route::Study(path) if path == "plan/new" || path.ends_with("/edit"));
             Message::GoTo {
                 hash: format!("/plan/{link}{}", if is_editing { "/edit" } else { "" }),
                 arrival_notice: text!("open.opened", file, kind),
@@ -254,7 +254,7 @@ async fn open_by_kind(file: &str, opened: Opened, send: &Callback<Message>) -> R
             Message::ShowPanel(panel.map_err(|why| broken(text!("open.a-compose-file"), &why))?)
         }
         Kind::Progress => {
-            super::progress_file::restore(&text)?;
+            crate::progress_file::restore(&text)?;
             Message::GoTo { hash: "/learn".to_string(), arrival_notice: text!("progress.restored", file) }
         }
         Kind::Other(other) => return Err(refusal(file, other)),

@@ -4,11 +4,11 @@
 
 use super::Outage;
 use crate::icon::icon;
-use crate::shared::Shared;
 use crate::storage;
 use crate::worker_task::WorkerTask;
 use faultline_judge::Verdict;
 use faultline_judge::outage::judge;
+use faultline_page_state::shared::Shared;
 use faultline_scenario as scenario;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;

@@ -7,13 +7,13 @@
 mod goal;
 
 use crate::app::Message;
-use crate::board::Boards;
 use crate::icon::icon;
-use crate::running::Running;
-use crate::shared::Shared;
 use crate::view::View;
 use crate::{gallery, in_later_part, site, storage};
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::boards::Boards;
+use faultline_page_state::running::Running;
+use faultline_page_state::shared::Shared;
 use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
 use serde_json::Value;

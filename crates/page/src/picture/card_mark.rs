@@ -4,8 +4,8 @@
 use super::curve::sine_and_cosine;
 use super::node_words::describe;
 use crate::markup::render;
-use crate::run::ClusterNow;
 use crate::view::View;
+use faultline_page_state::run::ClusterNow;
 use faultline_picture::marks::ICON;
 use faultline_picture::{Card, CardState, Form, TEXT_INSET, describe_part};
 use faultline_words::frame::{ArcKind, ClusterLayout, NodeFrame};

@@ -2,9 +2,9 @@
 
 use super::cut::Cut;
 use crate::markup::render;
-use crate::shared::Shared;
 use crate::view::View;
 use faultline_markup::Node;
+use faultline_page_state::shared::Shared;
 use faultline_picture::{Cards, marks};
 use faultline_session::following::FollowedKey;
 use faultline_words::frame::Layout;

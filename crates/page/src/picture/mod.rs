@@ -6,7 +6,6 @@ mod curve;
 mod cut;
 mod layers;
 mod node_words;
-mod partitions;
 mod stroke;
 mod view;
 mod viewport;
@@ -14,6 +13,5 @@ mod wire_marks;
 
 pub use curve::{Curve, Point};
 pub use cut::Cut;
-pub use partitions::PartitionView;
 pub use view::Picture;
 pub use viewport::{Viewport, point_in};

@@ -5,9 +5,9 @@
 //! grows with the sheet (`--needed` in the style sheet). Otherwise the sheet pans, and *Fit* toggles between
 //! the whole sheet and its natural size.
 
-use crate::shared::Shared;
 use crate::size_watch::SizeWatch;
 use faultline_board::layout::Pair;
+use faultline_page_state::shared::Shared;
 use faultline_picture::Cards;
 use faultline_words::frame::Layout;
 use gloo::events::{EventListener, EventListenerOptions};

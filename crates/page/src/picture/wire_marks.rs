@@ -2,8 +2,8 @@
 
 use super::cut::Cut;
 use crate::markup::render;
-use crate::shared::Shared;
 use crate::view::View;
+use faultline_page_state::shared::Shared;
 use faultline_picture::{Cards, Wire, WireUse, marks};
 use faultline_texts::text;
 use faultline_words::conditions::rounded;

@@ -1,14 +1,14 @@
 //! The panel of one design in the playground: its name, picture and menu button.
 
 use crate::app::{Message, Popup};
-use crate::board::Boards;
 use crate::dialog;
 use crate::icon::icon;
 use crate::motion::FastLayer;
 use crate::picture::{Picture, Viewport};
-use crate::run::ClusterNow;
-use crate::shared::Shared;
 use crate::view::View;
+use faultline_page_state::boards::Boards;
+use faultline_page_state::run::ClusterNow;
+use faultline_page_state::shared::Shared;
 use faultline_picture::shows_nodes;
 use faultline_picture::store_names;
 use faultline_texts::{separator, text};

@@ -2,10 +2,11 @@
 //! it.
 
 use super::{ChartData, Charts, EndingPanel, FigureRow, Story};
+use crate::number;
 use crate::paper::Paper;
-use crate::shared::Shared;
 use crate::view::{View, draw};
-use crate::{number, run};
+use faultline_page_state::run;
+use faultline_page_state::shared::Shared;
 use faultline_texts::text;
 use std::rc::Rc;
 use yew::prelude::*;

@@ -4,6 +4,7 @@ use crate::app::{Message, Popup};
 use crate::icon::{brand, icon};
 use crate::view::View;
 use crate::{dialog, focus};
+use faultline_page_state::location::Section;
 use faultline_texts::text;
 use web_sys::MouseEvent;
 use yew::prelude::*;
@@ -11,15 +12,6 @@ use yew::prelude::*;
 /// CSS selectors for the skip link's target, in order of preference: the palette, the picture, the main
 /// content.
 const CONTENT: [&str; 4] = [".board-palette button", ".grip .hold", ".stage .node[tabindex='0']", "main"];
-
-/// The top-level sections of the site.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Section {
-    Learn,
-    Scenarios,
-    Build,
-    Practise,
-}
 
 #[derive(PartialEq)]
 pub struct Header {

@@ -2,12 +2,13 @@
 
 use super::explained::glossary;
 use super::term::term;
-use crate::app::{Message, NodeAddress};
+use crate::app::Message;
 use crate::icon::icon;
-use crate::shared::Shared;
 use crate::site;
 use crate::view::View;
 use faultline_learn::glossary::Glossary;
+use faultline_page_state::shared::Shared;
+use faultline_page_state::stage::NodeAddress;
 use faultline_scenario::meaning::Meaning;
 use faultline_texts::text;
 use faultline_words::frame::{Inspector, Layout};

@@ -40,7 +40,7 @@ pub use figures::FigureRow;
 pub use file_menu::FileMenu;
 pub use film::FilmDialog;
 pub use futures::Futures;
-pub use header::{Header, Section};
+pub use header::Header;
 pub use inspector::{InspectorPanel, load_model_card};
 pub use languages::Languages;
 pub use latest_event::LatestEvent;

@@ -1,13 +1,14 @@
 //! The context menu of a node or part.
 
-use crate::app::{Message, NodeAddress, Popup};
+use crate::app::{Message, Popup};
 use crate::board::BoardCommand;
 use crate::dialog::{Anchor, Dialog};
 use crate::icon::icon;
 use crate::menu::{entry, list};
-use crate::shared::Shared;
 use crate::view::View;
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::shared::Shared;
+use faultline_page_state::stage::NodeAddress;
 use faultline_scenario::fault::{FaultSpec, Selector};
 use faultline_session::command::Command;
 use faultline_texts::text;

@@ -3,8 +3,8 @@
 use super::charts::ChartData;
 use super::questions::Question;
 use crate::number;
-use crate::shared::Shared;
 use crate::view::View;
+use faultline_page_state::shared::Shared;
 use faultline_texts::text;
 use faultline_words::frame::SeriesPoint;
 use std::fmt::Write;

@@ -3,12 +3,12 @@
 use crate::app::Message;
 use crate::icon::icon;
 use crate::number;
-use crate::run::Moment;
 use crate::size_watch::SizeWatch;
 use crate::view::{View, draw};
 use faultline_driver::protocol::ToWorker;
 use faultline_driver::question::Sight;
 use faultline_engine::order::ascending;
+use faultline_page_state::run::Moment;
 use faultline_picture::TEXT_SIZE;
 use faultline_picture::lettering::{shortened, width_of};
 use faultline_texts::text;

@@ -1,10 +1,11 @@
 //! The toolbar below the picture.
 
 use crate::app::{Message, Popup};
-use crate::board::{Boards, save_drawing};
+use crate::board::save_drawing;
 use crate::icon::icon;
 use crate::view::View;
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::boards::Boards;
 use faultline_session::following::NAME_CHARS_MAX;
 use faultline_texts::text;
 use web_sys::HtmlInputElement;

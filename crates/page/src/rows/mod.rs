@@ -6,11 +6,11 @@
 mod cards;
 pub mod console;
 
-use crate::run::{Moment, Run};
-use crate::shared::Shared;
 use crate::typed_text;
 use crate::view::View;
 use faultline_driver::protocol::ToWorker;
+use faultline_page_state::run::{Moment, Run};
+use faultline_page_state::shared::Shared;
 use faultline_row_view::{Question, RowsView, StatementState};
 use faultline_session::command::{Command, SQL_CHARS_MAX};
 use faultline_texts::text;
@@ -366,7 +366,7 @@ impl Rows {
                 }
                 if let Some(show_design) = designs {
                     <select key={format!("design {}", props.cluster)} class="rows-design" aria-label={text!("rows.design")} onchange={show_design.reform(move |event| chosen(event).parse().unwrap_or(0))}>
-                        { for (0..).zip(crate::run::names(&props.layout)).map(|(cluster, name): (u8, String)| html! {
+                        { for (0..).zip(faultline_page_state::run::names(&props.layout)).map(|(cluster, name): (u8, String)| html! {
                             <option value={cluster.to_string()} selected={cluster == props.cluster}>{ name }</option>
                         }) }
                     </select>

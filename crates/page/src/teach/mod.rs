@@ -18,7 +18,7 @@ mod tables;
 mod view;
 mod wording;
 
-use super::view::View;
+use crate::view::View;
 use yew::prelude::*;
 
 /// The teacher's page's URL path after `#/learn/`.

@@ -4,7 +4,6 @@ use super::Guided;
 use super::queue::{Job, RunQueue};
 use crate::gallery::set_title;
 use crate::player::now_ms;
-use crate::route::Route;
 use crate::worker_pool::{WorkerEvent, WorkerId};
 use crate::{clipboard, route};
 use faultline_driver::protocol::FromWorker;
@@ -13,6 +12,7 @@ use faultline_guided::evidence::Evidence;
 use faultline_guided::question::{Part, Question};
 use faultline_guided::scorecard::Runs;
 use faultline_guided::walk::{Position, Walk};
+use faultline_page_state::route::Route;
 use faultline_scenario::Scenario;
 use faultline_session::link::ShareLink;
 use faultline_texts::text;
@@ -209,7 +209,7 @@ impl Interview {
         let Some(walk) = &self.walk else { return };
         let step = &walk.question().steps[self.step].name;
         let is_here =
-            matches!(Route::current(), Route::Interview(path) if path.split('/').nth(1) == Some(step));
+            matches!(route::current(), Route::Interview(path) if path.split('/').nth(1) == Some(step));
         if is_here {
             self.remember();
         }

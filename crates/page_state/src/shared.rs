@@ -4,7 +4,7 @@ use std::ops::Deref;
 use std::rc::Rc;
 
 /// An `Rc` that compares by pointer, so that a component given the same value skips re-rendering.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub struct Shared<T: ?Sized>(Rc<T>);
 
 impl<T> Shared<T> {

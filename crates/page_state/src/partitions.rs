@@ -21,7 +21,7 @@ impl PartitionView {
     }
 
     /// Returns the lag bar's fill, from 0 to 1, if one of `brokers` leads the partition.
-    pub(super) fn lag_at(&self, brokers: &[u16]) -> Option<f32> {
+    pub fn lag_at(&self, brokers: &[u16]) -> Option<f32> {
         let is_there = self.leader.is_some_and(|leader| brokers.contains(&leader));
         is_there.then(|| f32::from(self.lag_steps) / f32::from(LAG_STEPS))
     }

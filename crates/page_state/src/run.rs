@@ -1,7 +1,7 @@
 //! The UI's model of a run: the data from frames, accumulated and split up for components.
 
-use super::picture::PartitionView;
-use super::shared::Shared;
+use crate::partitions::PartitionView;
+use crate::shared::Shared;
 use faultline_picture::run_state::{self, CutView};
 use faultline_scenario::fault::FaultSpec;
 use faultline_session::following::FollowedKey;
@@ -102,12 +102,6 @@ impl Run {
 
     pub fn has_tables(&self) -> bool {
         self.layout.clusters.iter().any(|cluster| cluster.has_tables)
-    }
-
-    /// Returns the counting-service faults that apply to the run. Empty if it has no counting workers.
-    pub fn faults_of_counting(&self) -> Vec<crate::faults::Kind> {
-        let counts = self.clusters.iter().any(|cluster| !cluster.partitions.is_empty());
-        if counts { crate::faults::Kind::of_counting(&self.layout) } else { Vec::new() }
     }
 
     pub fn new(layout: Layout) -> Run {
