@@ -3,10 +3,11 @@
 //! A [`Fix`] changes one part: its `settings`, or the `structure` around it. `causes` maps a cause's
 //! mechanism and part to candidate fixes. A fix that would change nothing is never proposed, so a design is
 //! never advised to do what it already does. All advice, the remedies of a fault search, and hardening take
-//! their changes from this crate.
+//! their changes from this crate, and [`fix_list`] is the one loop that combines and tests them.
 
 mod catalogue;
 mod causes;
+pub mod fix_list;
 mod gateways;
 mod retarget;
 mod settings;

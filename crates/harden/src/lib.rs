@@ -9,7 +9,6 @@
 //! thread executes. Results are consumed in job order, so the outcome does not depend on the number
 //! of workers.
 
-pub mod fix_list;
 mod job;
 mod pass;
 mod repair;

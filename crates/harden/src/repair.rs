@@ -1,12 +1,12 @@
 //! Fixes a design until it survives every single fault, measures the fixes' cost, and confirms the result
 //! with full searches.
 
-use crate::fix_list::{Bench, FixList};
 use crate::job::{Judged, Outcome, Spot, Task};
 use crate::pass::{Obstacle, Scope, Target, Tester};
 use crate::report::{Repair, Step};
 use crate::request::Request;
 use faultline_fixes::Change;
+use faultline_fixes::fix_list::{Bench, FixList};
 use faultline_jobs::JobSource;
 use faultline_report::verdict::Verdict;
 use faultline_scenario::Scenario;

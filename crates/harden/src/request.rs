@@ -1,7 +1,7 @@
 //! The input to hardening: a design, its promises, and the fault model.
 
-use crate::fix_list::apply;
 use crate::job::Trial;
+use faultline_fixes::fix_list::apply;
 use faultline_fixes::{Change, cluster, with_design};
 use faultline_quantity::Unit;
 use faultline_report::promises::misfit;

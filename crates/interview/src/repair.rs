@@ -6,8 +6,8 @@ use super::metric::Metric;
 use super::pattern::Pattern;
 use super::question::Requirement;
 use super::trial::{Tester, Trial};
+use faultline_fixes::fix_list::{Bench, FixList, apply, without_waiting};
 use faultline_fixes::{Change, Fix};
-use faultline_harden::fix_list::{Bench, FixList, apply};
 use faultline_judge::work::Work;
 use faultline_scenario::design::Design;
 use faultline_scenario::promise::Promise;
@@ -15,8 +15,6 @@ use faultline_texts::text;
 use faultline_words::explanation::{Cure, part_title};
 use serde_json::{Value, json};
 use std::future::pending;
-use std::pin::pin;
-use std::task::{Context, Poll, Waker};
 
 /// How often fixes are added while a candidate waits: if a search tests them, which ends at its first break, and if a
 /// run at full load does.
@@ -35,14 +33,16 @@ pub(crate) struct Repair {
     pub settings: Vec<(String, String)>,
 }
 
-struct Repairer<'a> {
-    tester: Tester<'a>,
-    drawing: &'a Value,
-    design: Design,
-    timeout_ms: f64,
-    rounds_left: usize,
+/// The bench on which fixes for one requirement are tried.
+pub(crate) struct Repairer<'a> {
+    pub tester: Tester<'a>,
+    /// Returns the drawing with some changes.
+    pub drawing_with: &'a dyn Fn(&[Change]) -> Value,
+    /// Whether a change may be tried.
+    pub is_allowed: &'a dyn Fn(&Change) -> bool,
+    pub rounds_left: usize,
     /// The run or search that the loop waits for.
-    missing: Option<Work>,
+    pub missing: Option<Work>,
 }
 
 impl Repair {
@@ -50,10 +50,20 @@ impl Repair {
         let Ok(scenario) = admitted(tester.brief, drawing) else { return Ok(Repair::default()) };
         let (design, timeout_ms) = (Design::of(&scenario.clusters[0]), scenario.workload.timeout_ms);
         let rounds_left = if tester.requirement.survives.is_some() { SEARCHES_MAX } else { RUNS_MAX };
-        let mut repairer = Repairer { tester, drawing, design, timeout_ms, rounds_left, missing: None };
-        let cures = tester.cures_of(missed)?;
-        let changes = repairer.search(cures.clone())?;
-        let (design, mut repair) = (&repairer.design, Repair::default());
+        let drawing_with = &|changes: &[Change]| {
+            let mut changed = json!(apply(&design, changes, timeout_ms).drawn());
+            for field in ["choices", "requests"] {
+                changed[field] = drawing[field].clone();
+            }
+            changed
+        };
+        // No fix may give up what another requirement asks for.
+        let promises = tester.brief.requirements.iter().filter_map(promise).collect();
+        let (mut list, cures) =
+            (FixList::new(design.clone(), timeout_ms, promises), tester.cures_of(missed)?);
+        let repairer = Repairer { tester, drawing_with, is_allowed: &|_| true, rounds_left, missing: None };
+        let changes = if repairer.search(&mut list, cures.clone())? { list.changes() } else { Vec::new() };
+        let (design, mut repair) = (&design, Repair::default());
         let named = |pattern: Pattern, key: &str| Some((pattern, pattern.sentence(&title(design, key)?)));
         // A traced cause needs no fix to prove it.
         let traced = cures.first().filter(|cure| cure.mechanism == "single_point_of_failure");
@@ -84,6 +94,14 @@ impl Repair {
     }
 }
 
+fn promise(requirement: &Requirement) -> Option<Promise> {
+    match &requirement.survives {
+        Some(attack) => Some(attack.promise),
+        None if is_about_data(requirement) => Some(Promise::NoAcknowledgedWriteLost),
+        None => requirement.reads(&[Metric::Staleness]).then_some(Promise::Linearizable),
+    }
+}
+
 fn title(design: &Design, key: &str) -> Option<String> {
     Some(part_title(design, design.parts.iter().position(|part| part.key == key)?))
 }
@@ -93,7 +111,9 @@ impl Bench for Repairer<'_> {
     type Obstacle = Vec<Cure>;
 
     fn cures(&self, cures: &Vec<Cure>) -> Vec<Vec<Change>> {
-        cures.iter().filter(|_| self.rounds_left > 0).map(|cure| cure.changes.clone()).collect()
+        let allowed =
+            |cure: &Cure| cure.changes.iter().filter(|own| (self.is_allowed)(own)).cloned().collect();
+        cures.iter().filter(|_| self.rounds_left > 0).map(allowed).collect()
     }
 
     fn is_valid(&self, changes: &[Change]) -> bool {
@@ -111,28 +131,17 @@ impl Bench for Repairer<'_> {
 }
 
 impl Repairer<'_> {
-    /// Returns the fixes with which the requirement is met, or none.
-    fn search(&mut self, cures: Vec<Cure>) -> Result<Vec<Change>, Work> {
-        let promise = |one: &Requirement| match &one.survives {
-            Some(attack) => Some(attack.promise),
-            None if is_about_data(one) => Some(Promise::NoAcknowledgedWriteLost),
-            None => one.reads(&[Metric::Staleness]).then_some(Promise::Linearizable),
-        };
-        // No fix may give up what another requirement asks for.
-        let promises = self.tester.brief.requirements.iter().filter_map(promise).collect();
-        let mut list = FixList::new(self.design.clone(), self.timeout_ms, promises);
-        let search = async {
-            if !list.extend(self, vec![cures]).await || self.miss(&list.changes()).await.is_some() {
-                return Vec::new();
+    /// Adds fixes to `list`, and returns whether they meet the requirement. If so, each of them is needed.
+    pub fn search(mut self, list: &mut FixList<Vec<Cure>>, cures: Vec<Cure>) -> Result<bool, Work> {
+        let is_met = without_waiting(async {
+            let is_met =
+                list.extend(&mut self, vec![cures]).await && self.miss(&list.changes()).await.is_none();
+            if is_met {
+                list.take_out(&mut self).await;
             }
-            list.take_out(self).await;
-            list.changes()
-        };
-        let poll = pin!(search).poll(&mut Context::from_waker(Waker::noop()));
-        match poll {
-            Poll::Ready(changes) => Ok(changes),
-            Poll::Pending => Err(self.missing.take().expect("only a missing run suspends the search")),
-        }
+            is_met
+        });
+        is_met.ok_or_else(|| self.missing.expect("only a missing run suspends the search"))
     }
 
     /// Returns the causes by which the design misses the requirement, if it does. A run that is not cached suspends
@@ -150,10 +159,6 @@ impl Repairer<'_> {
     }
 
     fn trial(&self, changes: &[Change]) -> Result<Trial, Work> {
-        let mut drawing = json!(apply(&self.design, changes, self.timeout_ms).drawn());
-        for field in ["choices", "requests"] {
-            drawing[field] = self.drawing[field].clone();
-        }
-        self.tester.trial(&drawing)
+        self.tester.trial(&(self.drawing_with)(changes))
     }
 }

@@ -7,10 +7,12 @@ use super::durations::{self, Durations, with_durations};
 use super::exam::{Exam, Examined, admitted, is_about_data};
 use super::grade::Grade;
 use super::question::Requirement;
-use super::trial::{Tester, Trial};
+use super::repair::Repairer;
+use super::trial::Tester;
+use faultline_fixes::Change;
+use faultline_fixes::fix_list::FixList;
 use faultline_judge::work::{Results, Work};
 use faultline_scenario::design::Design;
-use faultline_words::explanation::Cure;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -81,50 +83,37 @@ impl Tuner<'_> {
     /// Returns durations with which one requirement is met. Each of them is needed.
     fn durations_for(&self, missed: &Examined) -> Result<Option<Durations>, Work> {
         let tester = self.tester(missed);
-        let (mut fixed, mut cures) = (Durations::new(), tester.cures_of(missed)?);
-        let rounds = if is_guarantee(&missed.requirement) { 0 } else { ROUNDS_MAX };
-        for _ in 0..rounds {
-            let mut more = self.of_fixes(&fixed, &cures);
-            if more.is_empty() && cures.iter().any(|cure| cure.mechanism == "stale_cache") {
-                let lives =
-                    fixed.iter().filter(|(setting, ms)| setting.ends_with("ttl_ms") && **ms > TTL_MS_MIN);
-                more = lives.map(|(setting, _)| (setting.clone(), TTL_MS_MIN)).collect();
-            }
-            if more.is_empty() {
-                break;
-            }
-            fixed.extend(more);
-            match tester.trial(&with_durations(self.drawing, &fixed))? {
-                Trial::Met => return self.needed(tester, fixed).map(Some),
-                Trial::Missed(left) => cures = left,
-                Trial::Impossible => break,
-            }
-        }
+        let Ok(scenario) = admitted(self.brief, self.drawing) else { return Ok(None) };
+        let (design, timeout_ms) = (Design::of(&scenario.clusters[0]), scenario.workload.timeout_ms);
+        let of_fixes = |changes: &[Change]| {
+            Durations::from_iter(
+                changes.iter().flat_map(|change| durations::of_fix(change, &design, timeout_ms)),
+            )
+        };
+        let repairer = Repairer {
+            tester,
+            drawing_with: &|changes| with_durations(self.drawing, &of_fixes(changes)),
+            is_allowed: &|change| !durations::of_fix(change, &design, timeout_ms).is_empty(),
+            rounds_left: if is_guarantee(&missed.requirement) { 0 } else { ROUNDS_MAX },
+            missing: None,
+        };
+        let mut list = FixList::new(design.clone(), timeout_ms, Vec::new());
+        repairer.search(&mut list, tester.cures_of(missed)?)?;
+        let fixed = of_fixes(&list.changes());
+        let mut shortest = fixed.clone();
+        shortest
+            .iter_mut()
+            .filter(|(setting, _)| setting.ends_with("ttl_ms"))
+            .for_each(|(_, ms)| *ms = ms.min(TTL_MS_MIN));
         let has_faults =
             missed.search.is_some() || missed.run.as_ref().is_some_and(|run| !run.faults.is_empty());
         let model = self.of_model(has_faults);
-        for durations in [model.clone().into_iter().chain(fixed).collect(), model] {
+        for durations in [fixed.clone(), shortest, model.clone().into_iter().chain(fixed).collect(), model] {
             if !durations.is_empty() && tester.is_met(&with_durations(self.drawing, &durations))? {
                 return self.needed(tester, durations).map(Some);
             }
         }
         Ok(None)
-    }
-
-    /// Returns the durations of each cause's first fix that has any to change.
-    fn of_fixes(&self, so_far: &Durations, cures: &[Cure]) -> Durations {
-        let Ok(scenario) = admitted(self.brief, &with_durations(self.drawing, so_far)) else {
-            return Durations::new();
-        };
-        let design = Design::of(&scenario.clusters[0]);
-        let first = |cure: &Cure| {
-            let mut all = cure
-                .changes
-                .iter()
-                .map(|change| durations::of_fix(change, &design, scenario.workload.timeout_ms));
-            all.find(|durations| !durations.is_empty())
-        };
-        cures.iter().filter_map(first).flatten().collect()
     }
 
     fn of_model(&self, has_faults: bool) -> Durations {

@@ -2,19 +2,21 @@
 //! latency and cost.
 //!
 //! Any change shifts a run's timing, so the breaking schedule can miss by luck. A remedy that survives it
-//! therefore faces a short search of its own. If no single remedy holds, the best ones are each paired with a
-//! second, chosen against the faults that still break them.
+//! therefore faces a short search of its own. If no single remedy holds, a [`FixList`] combines several.
 
 use super::finding::{address, shortened};
-use super::remedies::{Remedy, remedies};
+use super::remedies::{Remedy, cures_against, drawn, remedies};
 use super::rig::finished;
 use super::setup::SearchSetup;
 use super::words::steps;
 use super::{Pass, Schedule, SearchRequest, SerialSearch};
 use faultline_cluster::run::ClusterRun;
+use faultline_fixes::Change;
+use faultline_fixes::fix_list::{Bench, FixList, without_waiting};
 use faultline_quantity::Unit;
 use faultline_report::promises::{PromiseStatus, answered_percent};
 use faultline_scenario::Scenario;
+use faultline_scenario::design::Design;
 use faultline_scenario::promise::Promise;
 use faultline_session::measured::measure;
 use faultline_texts::text;
@@ -25,8 +27,8 @@ use serde::{Deserialize, Serialize};
 
 /// Number of further fault schedules tried against a proposed fix that survives the original counterexample.
 pub const FURTHER_SCHEDULES: u32 = 16;
-/// Maximum number of proposed fixes that are also tried in combination with a second fix.
-const PAIRS_MAX: usize = 2;
+/// How often fixes are added to a combination.
+const ROUNDS_MAX: usize = 4;
 const VALID: &str = "remedies are valid scenarios";
 
 /// The measured effects and cost of one proposed fix to a design.
@@ -56,24 +58,6 @@ pub struct Weighed {
     pub address: Option<String>,
 }
 
-/// Returns the indexes of the proposed fixes worth combining with a second one. Empty if any fix works alone.
-pub fn worth_a_second(promise: Promise, all: &[&Weighed]) -> Vec<usize> {
-    if all.iter().any(|weighed| weighed.holds_further) {
-        return Vec::new();
-    }
-    let rank =
-        |place: &usize| (!all[*place].holds, harm(promise, all[*place].amount), all[*place].usd_per_month);
-    let mut places: Vec<usize> = (1..all.len()).collect();
-    places.sort_by(|one, other| rank(one).partial_cmp(&rank(other)).unwrap_or(std::cmp::Ordering::Equal));
-    places.truncate(PAIRS_MAX);
-    places
-}
-
-/// Converts a guarantee's measured value to a score for which lower is better.
-fn harm(promise: Promise, amount: f64) -> f64 {
-    if matches!(promise, Promise::Answered { .. } | Promise::Available { .. }) { -amount } else { amount }
-}
-
 pub(super) fn weigh(
     request: &SearchRequest,
     setup: &SearchSetup,
@@ -83,33 +67,70 @@ pub(super) fn weigh(
     evaluate(request, remedies(setup, faults).swap_remove(number)).0
 }
 
-/// Evaluates a proposed fix combined with a second one, chosen to do best against the faults that defeat the
-/// first.
-pub(super) fn weigh_pair(
-    request: &SearchRequest,
-    setup: &SearchSetup,
-    faults: &Schedule,
-    number: usize,
-) -> Option<Weighed> {
-    let first = remedies(setup, faults).swap_remove(number);
-    let (label, change) = (first.label.clone(), first.change.clone());
-    let changed =
-        SearchSetup::new(&SearchRequest { scenario: first.scenario.clone(), cluster: 0, ..request.clone() })
-            .ok()?;
-    let (_, obstacle) = evaluate(request, first);
-    let against_obstacle = |second: Remedy| {
-        let session = finished(second.scenario.clone(), 0).expect(VALID);
-        let status = PromiseStatus::of(request.promise, &session.clusters()[0], session.script());
-        (harm(request.promise, status.amount), second)
-    };
-    let seconds = remedies(&changed, &obstacle?).into_iter().skip(1).map(against_obstacle);
-    let (_, second) = seconds.min_by(|one, other| one.0.total_cmp(&other.0))?;
-    let both = Remedy {
-        label: text!("search.remedy.pair", first = label, second = second.label),
-        change: format!("{change}; {}", second.change),
-        scenario: Scenario { faults: changed.with_operations(faults), ..second.scenario },
-    };
-    Some(evaluate(request, both).0)
+/// Evaluates a combination of fixes, each chosen against the faults that defeat the earlier ones. Returns `None` if
+/// there is no second fix.
+pub(super) fn combine(request: &SearchRequest, setup: &SearchSetup, faults: &Schedule) -> Option<Weighed> {
+    let scenario = drawn(setup, faults);
+    let mut list =
+        FixList::new(Design::of(&scenario.clusters[0]), scenario.workload.timeout_ms, vec![request.promise]);
+    let mut bench = Combiner { request, scenario, rounds_left: ROUNDS_MAX };
+    without_waiting(async {
+        list.extend(&mut bench, vec![cures_against(setup, faults)]).await;
+        if bench.obstacle(&list.changes()).is_none() {
+            list.take_out(&mut bench).await;
+        }
+    });
+    let changes = Some(list.changes()).filter(|changes| changes.len() > 1)?;
+    Some(evaluate(request, Remedy::of(&bench.scenario, &changes)?).0)
+}
+
+struct Combiner<'a> {
+    request: &'a SearchRequest,
+    /// The unchanged design, under the faults that break it.
+    scenario: Scenario,
+    rounds_left: usize,
+}
+
+impl Combiner<'_> {
+    /// Returns the fixes for each cause by which the changed design still breaks the promise, if it does.
+    fn obstacle(&self, changes: &[Change]) -> Option<Vec<Vec<Change>>> {
+        let Some(remedy) = Remedy::of(&self.scenario, changes) else { return Some(Vec::new()) };
+        let changed = SearchRequest { scenario: remedy.scenario.clone(), cluster: 0, ..self.request.clone() };
+        let (weighed, faults) = evaluate(self.request, remedy);
+        let both = SearchSetup::new(&changed).ok().zip(faults);
+        (!weighed.holds_further)
+            .then(|| both.map_or(Vec::new(), |(setup, faults)| cures_against(&setup, &faults)))
+    }
+}
+
+impl Bench for Combiner<'_> {
+    type Obstacle = Vec<Vec<Change>>;
+
+    fn cures(&self, cures: &Self::Obstacle) -> Vec<Vec<Change>> {
+        if self.rounds_left > 0 { cures.clone() } else { Vec::new() }
+    }
+
+    fn is_valid(&self, changes: &[Change]) -> bool {
+        Remedy::of(&self.scenario, changes).is_some()
+    }
+
+    async fn retest(
+        &mut self,
+        _: &[Change],
+        changes: &[Change],
+        _: &[Self::Obstacle],
+    ) -> Vec<Self::Obstacle> {
+        self.rounds_left -= 1;
+        Vec::from_iter(self.obstacle(changes))
+    }
+
+    async fn obstacle_without(
+        &mut self,
+        fewer: &[Change],
+        _: &(Change, Self::Obstacle),
+    ) -> Option<Self::Obstacle> {
+        self.obstacle(fewer)
+    }
 }
 
 /// Returns the main cause of failed requests and the advice against it. Empty if there is none, or if the guarantee
@@ -216,12 +237,6 @@ fn evaluate(
 }
 
 impl Weighed {
-    /// Returns whether two results are for the same pair of proposed fixes, in either order.
-    pub fn is_same_pair(&self, other: &Weighed) -> bool {
-        let halves = self.change.split_once("; ").zip(other.change.split_once("; "));
-        halves.is_some_and(|(own, other)| own == other || own == (other.1, other.0))
-    }
-
     /// Returns a proposed fix's metrics with their titles, adding the unchanged design's value wherever it
     /// differs.
     pub fn figures(&self, unchanged: &Weighed) -> [(&'static str, String); 6] {

@@ -2,10 +2,11 @@
 //! breaking schedule. They are the [fixes](faultline_fixes) for the causes of that run's harm.
 
 use super::Schedule;
-pub use super::evaluation::{FURTHER_SCHEDULES, Weighed, worth_a_second};
+pub use super::evaluation::{FURTHER_SCHEDULES, Weighed};
 use super::rig::finished;
 use super::setup::SearchSetup;
 use faultline_engine::NodeId;
+use faultline_fixes::fix_list::apply;
 use faultline_fixes::{Change, against, against_promise, is_relevant, with_design};
 use faultline_scenario::Scenario;
 use faultline_scenario::design::{Design, draw};
@@ -20,7 +21,7 @@ use faultline_words::explanation::{major_causes, part_title};
 use faultline_workload::steps::Act;
 use serde_json::{Value, json};
 
-/// A design with one change that might make it keep the violated guarantee.
+/// A design with changes that might make it keep the violated guarantee.
 pub struct Remedy {
     pub label: String,
     /// The change, described with the field names of a scenario file.
@@ -28,28 +29,47 @@ pub struct Remedy {
     pub scenario: Scenario,
 }
 
+impl Remedy {
+    /// Applies changes to a scenario's drawn design. Returns `None` if the result cannot run.
+    pub(super) fn of(scenario: &Scenario, changes: &[Change]) -> Option<Remedy> {
+        let design = Design::of(&scenario.clusters[0]);
+        let changed = apply(&design, changes, scenario.workload.timeout_ms);
+        let scenario = with_design(scenario, 0, &changed);
+        validate(&scenario).ok()?;
+        let title = |design: &Design, key: &str| {
+            Some(part_title(design, design.parts.iter().position(|part| part.key == key)?))
+        };
+        let labels = changes.iter().map(|change| {
+            let part =
+                title(&design, &change.part).or_else(|| title(&changed, &change.part)).unwrap_or_default();
+            text!("search.remedy.label", part, fix = change.title(&changed))
+        });
+        let label = labels.reduce(|first, second| text!("search.remedy.pair", first, second));
+        let label = label.unwrap_or_else(|| text!("search.remedy.none").to_string());
+        Some(Remedy { label, change: difference(&design, &changed), scenario })
+    }
+}
+
+/// Returns the searched design as a drawing, under some faults.
+pub(super) fn drawn(setup: &SearchSetup, faults: &Schedule) -> Scenario {
+    let mut scenario = setup.scenario_with(faults);
+    draw(&mut scenario);
+    scenario
+}
+
+/// Runs some faults, and returns the [`cures`] for that run.
+pub(super) fn cures_against(setup: &SearchSetup, faults: &Schedule) -> Vec<Vec<Change>> {
+    let session = finished(setup.scenario_with(faults), 0);
+    session.map_or(Vec::new(), |session| cures(setup, &session, faults, setup.promise))
+}
+
 /// Returns the unchanged design, followed by every valid change that could cure what the faults do to it. This runs
 /// the faults once.
 pub fn remedies(setup: &SearchSetup, faults: &Schedule) -> Vec<Remedy> {
-    let mut scenario = setup.scenario_with(faults);
-    let changes = finished(scenario.clone(), 0)
-        .map_or(Vec::new(), |session| cures(setup, &session, faults, setup.promise).concat());
-    draw(&mut scenario);
-    let (design, locking) = (Design::of(&scenario.clusters[0]), locking(setup, &json!(scenario)));
-    let remedy = |change: &Change| {
-        let changed = change.applied_to(&design, scenario.workload.timeout_ms)?;
-        let scenario = with_design(&scenario, 0, &changed);
-        validate(&scenario).ok()?;
-        let part = part_title(&design, design.parts.iter().position(|part| part.key == change.part)?);
-        let label = text!("search.remedy.label", part, fix = change.title(&changed));
-        Some(Remedy { label, change: difference(&design, &changed), scenario })
-    };
-    let mut all = vec![Remedy {
-        label: text!("search.remedy.none").to_string(),
-        change: String::new(),
-        scenario: scenario.clone(),
-    }];
-    for remedy in changes.iter().filter_map(remedy).chain(locking) {
+    let (scenario, changes) = (drawn(setup, faults), cures_against(setup, faults).concat());
+    let singles = [&[][..]].into_iter().chain(changes.chunks(1)).filter_map(|own| Remedy::of(&scenario, own));
+    let mut all: Vec<Remedy> = Vec::new();
+    for remedy in singles.chain(locking(setup, &json!(scenario))) {
         if all.iter().all(|other| other.scenario != remedy.scenario) {
             all.push(remedy);
         }

@@ -4,7 +4,7 @@
 //! each trial starts from a copy of that state just before its first fault, or from a later state of a trial
 //! with the same prefix.
 
-use super::evaluation::{Weighed, weigh, weigh_pair};
+use super::evaluation::{Weighed, combine, weigh};
 use super::finding::Break;
 use super::forks::Forks;
 use super::lineage::Lineage;
@@ -49,8 +49,8 @@ pub enum Job {
     Show { faults: Schedule },
     /// Tests the proposed fix with index `number` against a fault schedule.
     Remedy { faults: Schedule, number: usize },
-    /// Tests the proposed fix with index `number` combined with a second fix.
-    Pair { faults: Schedule, number: usize },
+    /// Tests a combination of fixes.
+    Combination { faults: Schedule },
 }
 
 /// The result of a job.
@@ -60,7 +60,7 @@ pub enum Done {
     Shown(Box<Break>),
     Weighed(Box<Weighed>),
     /// No second fix could be combined with the first.
-    NoPair,
+    NoCombination,
 }
 
 /// The result of running one fault schedule.
@@ -110,8 +110,8 @@ impl Rig {
             Job::Remedy { faults, number } => {
                 Done::Weighed(Box::new(weigh(&self.request, &self.setup, faults, *number)))
             }
-            Job::Pair { faults, number } => weigh_pair(&self.request, &self.setup, faults, *number)
-                .map_or(Done::NoPair, |weighed| Done::Weighed(Box::new(weighed))),
+            Job::Combination { faults } => combine(&self.request, &self.setup, faults)
+                .map_or(Done::NoCombination, |weighed| Done::Weighed(Box::new(weighed))),
         }
     }
 

@@ -143,7 +143,7 @@ impl Search {
         let (Job::Try { faults, .. }
         | Job::Show { faults }
         | Job::Remedy { faults, .. }
-        | Job::Pair { faults, .. }) = &self.round.front()?.job;
+        | Job::Combination { faults }) = &self.round.front()?.job;
         Some(faults)
     }
 

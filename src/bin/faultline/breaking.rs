@@ -12,7 +12,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::fault_model::{FAULTS_MAX, FaultModel, Kind, LONGEST_MS_MAX};
 use faultline_scenario::parse::read_file;
 use faultline_scenario::promise::Promise;
-use faultline_search::remedies::{Weighed, remedies, worth_a_second};
+use faultline_search::remedies::{Weighed, remedies};
 use faultline_search::rig::{Done, Job, Rig};
 use faultline_search::{
     Break, Finding, Pass, SCHEDULES, SCHEDULES_MAX, Search, SearchError, SearchRequest, likely_promise,
@@ -231,30 +231,23 @@ fn model(options: &BreakOptions) -> Result<FaultModel, CommandError> {
     Ok(model)
 }
 
-/// Tries each design change that might prevent a violation, then pairs of changes if none works, and passes
+/// Tries each design change that might prevent a violation, then a combination if none works, and passes
 /// each result to `take` in order.
 pub fn weigh(search: &Search, broken: &Break, jobs: usize, mut take: impl FnMut(Weighed)) {
     let (request, faults) = (search.quest(), &broken.faults);
-    let mut run = |all: Vec<Job>| {
-        let work =
-            |place: u64| Rig::new(request).expect("the search has checked it").work(&all[place as usize]);
-        let mut results: Vec<Weighed> = Vec::new();
-        in_order(jobs, all.len(), 0..all.len() as u64, work, |_, done| {
-            // The same pair can be found from either of its remedies.
-            if let Done::Weighed(weighed) = done
-                && !results.iter().any(|other| other.is_same_pair(&weighed))
-            {
-                results.push(Weighed::clone(&weighed));
-                take(*weighed);
-            }
-            true
-        });
-        results
+    let work = |job: Job| match Rig::new(request).expect("the search has checked it").work(&job) {
+        Done::Weighed(weighed) => Some(*weighed),
+        _ => None,
     };
-    let singles = 0..remedies(search.stage(), faults).len();
-    let singles = run(singles.map(|number| Job::Remedy { faults: faults.clone(), number }).collect());
-    let firsts = worth_a_second(request.promise, &Vec::from_iter(&singles));
-    run(firsts.into_iter().map(|number| Job::Pair { faults: faults.clone(), number }).collect());
+    let (singles, mut holds) = (remedies(search.stage(), faults).len(), false);
+    let single = |number: u64| work(Job::Remedy { faults: faults.clone(), number: number as usize });
+    in_order(jobs, singles, 0..singles as u64, single, |_, weighed| {
+        holds |= weighed.as_ref().is_some_and(|weighed| weighed.holds_further);
+        weighed.map(&mut take).is_some()
+    });
+    if !holds && let Some(combined) = work(Job::Combination { faults: faults.clone() }) {
+        take(combined);
+    }
 }
 
 fn format_finding(finding: &Finding, remedies: &[Weighed]) -> String {

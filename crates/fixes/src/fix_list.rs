@@ -1,13 +1,16 @@
 //! Greedy selection of fixes: adds one for each cause until the design passes its tests, then removes the
 //! unnecessary ones.
 //!
-//! A [`Bench`] defines the tests. Hardening runs every single fault, and an interview checks one requirement.
+//! A [`Bench`] defines the tests. Hardening runs every single fault, an interview checks one requirement, and the
+//! remedies of a fault search face that search.
 
-use faultline_fixes::{Change, Fix};
+use crate::{Change, Fix};
 use faultline_scenario::design::Design;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::promise::Promise;
 use std::collections::BTreeMap;
+use std::pin::pin;
+use std::task::{Context, Poll, Waker};
 
 /// Maximum number of times that a fix can be added to a part, even after a removal. This guarantees
 /// termination.
@@ -62,7 +65,7 @@ pub struct FixList<O> {
     /// The promises to preserve. A fix that trades one of them away is never added.
     promises: Vec<Promise>,
     /// The chosen fixes, each with a counterexample that occurs without it.
-    pub(crate) fixes: Vec<(Change, O)>,
+    pub fixes: Vec<(Change, O)>,
     attempts: BTreeMap<(Fix, String), u8>,
 }
 
@@ -72,6 +75,14 @@ pub fn apply(design: &Design, changes: &[Change], timeout_ms: f64) -> Design {
     changes
         .iter()
         .fold(design.clone(), |design, change| change.applied_to(&design, timeout_ms).unwrap_or(design))
+}
+
+/// Runs a search for fixes as far as it gets without waiting. Returns `None` if its bench has to wait.
+pub fn without_waiting<T>(search: impl Future<Output = T>) -> Option<T> {
+    match pin!(search).poll(&mut Context::from_waker(Waker::noop())) {
+        Poll::Ready(found) => Some(found),
+        Poll::Pending => None,
+    }
 }
 
 impl<O: Clone> FixList<O> {
@@ -235,7 +246,7 @@ impl<O: Clone> FixList<O> {
     }
 
     /// Sorts the fixes by part, unless reordering them would change the resulting design.
-    pub(crate) fn group_by_part(&mut self) {
+    pub fn group_by_part(&mut self) {
         let (before, unsorted) = (self.changes(), self.fixes.clone());
         self.fixes.sort_by_key(|(change, _)| before.iter().position(|other| other.part == change.part));
         if self.design_with(&self.changes()) != self.design_with(&before) {
