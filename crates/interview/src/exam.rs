@@ -8,6 +8,7 @@ use super::metric::Metric;
 use super::names::Names;
 use super::question::Requirement;
 use super::trial::{blamed_parts, cures};
+use faultline_judge::Verdict;
 use faultline_judge::goal::decide;
 use faultline_judge::work::{Results, Work};
 use faultline_quantity::Unit;
@@ -53,7 +54,7 @@ impl Examined {
         let point = &mut self.point;
         (point.said, self.found) =
             (names.put_into(&point.said).replace("**", ""), names.put_into(&self.found));
-        if point.grade == Grade::Right {
+        if !point.grade.is_miss() {
             return point.parts.clear();
         }
         if !point.parts.is_empty() && advice == Advice::Given {
@@ -68,7 +69,7 @@ impl Examined {
 
     /// Returns whether this result shows that the design loses or corrupts acknowledged data.
     pub fn loses_data(&self) -> bool {
-        is_about_data(&self.requirement) && self.point.grade != Grade::Right
+        is_about_data(&self.requirement) && self.point.grade.is_miss()
     }
 }
 
@@ -199,10 +200,10 @@ fn at_full_load(
 ) -> Examined {
     let (grade, mut feedback) = measured(requirement, facts);
     let figure = requirement.figure().unwrap_or_default();
-    if let Some(cure) = cures(report, requirement).first().filter(|_| grade != Grade::Right) {
+    if let Some(cure) = cures(report, requirement).first().filter(|_| grade.is_miss()) {
         feedback += &text!("ending.cause", cause = cure.sentence);
     }
-    let advises = grade != Grade::Right && advice == Advice::Given;
+    let advises = grade.is_miss() && advice == Advice::Given;
     if advises && requirement.reads(&[Metric::Staleness]) {
         feedback = with_remedy(feedback, report, &["stale"]);
     } else if advises && requirement.reads(Metric::DAMAGE) {
@@ -273,7 +274,10 @@ fn attacked(
         Some(broken) => broken.address.clone(),
         None => finding.closest.as_ref().and_then(|closest| closest.address.clone()),
     };
-    let grade = Grade::of(finding.has_held(), is_defensible || near.is_some());
+    let grade = match Grade::of(finding.has_held(), is_defensible || near.is_some()) {
+        Grade::Wrong if finding.verdict == Verdict::Undecided => Grade::Undecided,
+        grade => grade,
+    };
     let zone = finding.broken.as_ref().and_then(|broken| zone_hit(search.stage(), &broken.faults));
     let feedback = zone.iter().fold(finding.sentence(), |feedback, zone| format!("{feedback} {zone}"));
     let feedback =
@@ -344,12 +348,12 @@ fn nearly(attack: &Attack) -> Option<(Attack, f64)> {
     Some((near, percent))
 }
 
-/// Grades a run's metric against a requirement. The grade is `Wrong` if it depends on operations that the
+/// Grades a run's metric against a requirement. The grade is `Undecided` if it depends on operations that the
 /// consistency checkers could not judge.
 pub(crate) fn measured(requirement: &Requirement, facts: &Value) -> (Grade, String) {
     let (grade, feedback) = graded(requirement, facts);
     match decide(facts, |worst| graded(requirement, worst).0 >= grade).1 {
-        Some(reason) => (Grade::Wrong, text!("exam.undecided", reason)),
+        Some(reason) => (Grade::Undecided, text!("exam.undecided", reason)),
         None => (grade, feedback),
     }
 }

@@ -1,4 +1,4 @@
-//! The three-level grade of interviews, and a graded point of feedback.
+//! The grade of interviews, and a graded point of feedback.
 
 use faultline_texts::text;
 use serde::Serialize;
@@ -8,6 +8,8 @@ use serde::Serialize;
 #[serde(rename_all = "snake_case")]
 pub enum Grade {
     Wrong,
+    /// The runs showed no miss, and could not rule one out.
+    Undecided,
     /// Acceptable under a weaker requirement, which the feedback names.
     Defensible,
     Right,
@@ -52,10 +54,22 @@ impl Grade {
         }
     }
 
+    /// Returns whether a run has shown a miss, defensible or not.
+    pub fn is_miss(self) -> bool {
+        matches!(self, Grade::Wrong | Grade::Defensible)
+    }
+
+    fn credit(self) -> f64 {
+        match self {
+            Grade::Right => 1.0,
+            Grade::Defensible => 0.5,
+            Grade::Undecided | Grade::Wrong => 0.0,
+        }
+    }
+
     /// Combines the grades of several answers into one. An answer graded `Defensible` counts as half right.
     pub fn together(points: &[Point]) -> Grade {
-        let share = points.iter().map(|point| f64::from(point.grade as u8) / 2.0).sum::<f64>()
-            / points.len().max(1) as f64;
+        let share = points.iter().map(|point| point.grade.credit()).sum::<f64>() / points.len().max(1) as f64;
         Grade::of(share >= 0.8, share >= 0.4)
     }
 
@@ -64,6 +78,7 @@ impl Grade {
         match self {
             Grade::Right => text!("grade.right"),
             Grade::Defensible => text!("grade.defensible"),
+            Grade::Undecided => text!("grade.undecided"),
             Grade::Wrong => text!("grade.wrong"),
         }
     }
@@ -73,6 +88,7 @@ impl Grade {
         match self {
             Grade::Right => text!("grade.strong"),
             Grade::Defensible => text!("grade.mixed"),
+            Grade::Undecided => text!("grade.undecided"),
             Grade::Wrong => text!("grade.weak"),
         }
     }

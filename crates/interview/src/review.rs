@@ -117,7 +117,7 @@ impl Review {
         let plain = Exam::without_advice(brief, drawing, results)?;
         for (one, plain) in self.exam.0.iter_mut().flatten().zip(plain.all()) {
             let tester = Tester { brief, requirement: &plain.requirement, results };
-            if one.point.grade == Grade::Right
+            if !one.point.grade.is_miss()
                 || self.numbers.contains_key(&one.requirement.name)
                 || is_cold_start(tester, plain)?
             {
@@ -185,7 +185,7 @@ fn listed(numbers: &[Number], ms: impl Fn(&Number) -> Option<f64>) -> String {
 
 /// Whether a run without faults misses a requirement only because its caches begin empty.
 fn is_cold_start(tester: Tester, one: &Examined) -> Result<bool, Work> {
-    if one.point.grade == Grade::Right || one.run.as_ref().is_none_or(|run| !run.faults.is_empty()) {
+    if !one.point.grade.is_miss() || one.run.as_ref().is_none_or(|run| !run.faults.is_empty()) {
         return Ok(false);
     }
     let cures = tester.cures_of(one)?;

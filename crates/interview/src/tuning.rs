@@ -35,7 +35,7 @@ pub(crate) struct Tuner<'a> {
 impl Tuner<'_> {
     pub fn tune(&self) -> Result<Tuning, Work> {
         let mut tuning = Tuning::new();
-        for missed in self.exam.all().iter().filter(|one| one.point.grade != Grade::Right) {
+        for missed in self.exam.all().iter().filter(|one| one.point.grade.is_miss()) {
             tuning.extend(self.durations_for(missed)?.map(|found| (missed.requirement.name.clone(), found)));
         }
         if tuning.is_empty() || self.works(&tuning)? {

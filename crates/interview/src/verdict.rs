@@ -113,7 +113,7 @@ impl Assessment {
             let is_repaired = changed.is_some_and(|changed| is_repaired(lost, changed));
             return text!("verdict.data-lost", label = lost.point.title, said = lost.point.said, is_repaired);
         }
-        for grade in [Grade::Wrong, Grade::Defensible] {
+        for grade in [Grade::Wrong, Grade::Defensible, Grade::Undecided] {
             // Authors list the requirements that matter most first.
             if let Some(Examined { point, requirement, .. }) =
                 exam.all().iter().find(|one| one.point.grade == grade)
@@ -140,7 +140,7 @@ impl Assessment {
     fn choose_practice(&mut self, exam: &Exam, changed: Option<&Exam>) {
         let mut missed: Vec<&Examined> =
             exam.all().iter().chain(changed.into_iter().flat_map(Exam::all)).collect();
-        missed.retain(|one| one.point.grade != Grade::Right);
+        missed.retain(|one| one.point.grade.is_miss());
         missed.sort_by_key(|one| one.point.grade);
         let own = missed
             .iter()
@@ -283,6 +283,9 @@ fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill 
         (_, 0) => text!("skill.designing.said", right, all),
         (_, count) => text!("skill.designing.defensible", right, all, count),
     };
+    let open = count(&points, Grade::Undecided);
+    let feedback =
+        if open > 0 { text!("skill.designing.undecided", said = feedback, count = open) } else { feedback };
     // Data loss fails the design outright, even if the candidate never asked about it. Otherwise not asking
     // would pay off.
     if let Some(lost) = exam.all().iter().find(|one| one.loses_data() && one.point.grade == Grade::Wrong) {
@@ -290,8 +293,12 @@ fn of_design(title: &'static str, exam: &Exam, mut points: Vec<Point>) -> Skill 
         return Skill { title, grade: Some(Grade::Wrong), said: feedback, points };
     }
     // A single miss among many requirements is still defensible.
-    let grade =
-        Grade::of(all > 0 && right == all, count(&points, Grade::Wrong) <= 1 && right * 2 >= all.max(1));
+    let is_defensible = count(&points, Grade::Wrong) <= 1 && (right + open) * 2 >= all.max(1);
+    let grade = if open > 0 && right + open == all {
+        Grade::Undecided
+    } else {
+        Grade::of(all > 0 && right == all, is_defensible)
+    };
     Skill { title, grade: Some(grade), said: feedback, points }
 }
 

@@ -13,7 +13,8 @@ use faultline_interview::question::{Question, Requirement};
 use faultline_interview::review::Review;
 use faultline_interview::variants::classic_mistakes;
 use faultline_judge::rules::merged;
-use faultline_judge::work::Results;
+use faultline_judge::work::{Done, Results};
+use faultline_jobs::JobSource;
 use faultline_scenario::design::Design;
 use serde_json::{Value, json};
 
@@ -277,4 +278,21 @@ fn threads_change_no_result() {
     let points =
         |exam: &Exam| Vec::from_iter(exam.all().iter().map(|one| (one.point.clone(), one.search.clone())));
     assert_eq!(points(&Exam::of(&brief, drawing, &beside).expect("no work is left")), points(&exam));
+}
+
+#[test]
+fn a_requirement_that_nobody_could_check_is_undecided_and_gets_no_fixes() {
+    let (question, drawing) = with_stale_cache("url-shortener");
+    let (brief, mut results) = (Brief::new(&question, None), Results::default());
+    let work = Exam::of(&brief, &drawing, &results).unwrap_err();
+    results.want(&[work]);
+    let (ticket, _) = results.take().unwrap();
+    let unjudged = json!({"stale_age_ms_max": {"reason": "nobody looked"}});
+    let report = json!({"clusters": [{"stale_age_ms_max": 0, "unjudged": unjudged}]});
+    results.hear(ticket, Done::Ran(json!({"report": report}).to_string()));
+    let review = Review::of(&brief, &drawing, &Durations::new(), &results).expect("nothing is tuned");
+    let review = review.with_fixes(&brief, &drawing, &results).expect("nothing is repaired");
+    let fresh = &review.exam.find("fresh").unwrap().point;
+    assert_eq!(fresh.grade, Grade::Undecided, "{}", fresh.said);
+    assert!(fresh.said.contains("nobody looked"), "{}", fresh.said);
 }

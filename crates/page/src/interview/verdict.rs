@@ -21,7 +21,7 @@ use yew::prelude::*;
 pub fn mark(grade: Grade) -> &'static str {
     match grade {
         Grade::Right => "ok",
-        Grade::Defensible => "warning",
+        Grade::Defensible | Grade::Undecided => "warning",
         Grade::Wrong => "bad",
     }
 }
