@@ -2,11 +2,14 @@
 
 use crate::checkout::root;
 use crate::command_line::{Scratch, error, faultline, json_of, out, refused};
+use faultline_campaign::attempt::Scope;
 use faultline_campaign::bundled::{self, LEVELS};
 use faultline_campaign::comparison::alternative;
 use faultline_campaign::level::LevelKind;
+use faultline_campaign::play::Play;
 use faultline_campaign::shown::shown;
 use faultline_judge::rules::merged;
+use faultline_judge::work::Results;
 use faultline_learn::hand_in::seed_of;
 use faultline_learn::plan::Plan;
 use faultline_learn::plan::submission::Submission;
@@ -265,4 +268,30 @@ fn homework_is_graded_by_running_the_students_design_again() {
         let sheet = points(&designs);
         assert!(sheet.contains(said), "{sheet}");
     }
+}
+
+#[test]
+fn a_test_that_begins_before_an_edit_arrives_judges_the_edited_design() {
+    let stage = bundled::stage(LEVELS[0].0).unwrap();
+    let (start, solved) = (stage.reference(0), stage.solved(0, 0));
+    let (mut play, mut results) = (Play::new(stage.clone(), start.clone()), Results::default());
+    let settle = |play: &mut Play, results: &mut Results| {
+        while play.standing.verdict.is_none() && !play.standing.pending.is_empty() {
+            results.execute_all(&play.standing.pending);
+            play.judge(results);
+        }
+    };
+    play.follow(&stage.scenario(&start).unwrap(), &mut results);
+    play.begin(Scope::Win, &results);
+    play.follow(&stage.scenario(&solved).unwrap(), &mut results);
+    settle(&mut play, &mut results);
+    assert!(play.standing.is_won() && play.alternative.is_some());
+
+    // Another level's run changes nothing, and an edit after the test takes the win back.
+    let other = bundled::stage(LEVELS[1].0).unwrap();
+    play.follow(&other.scenario(&other.reference(0)).unwrap(), &mut results);
+    assert!(play.standing.is_won());
+    play.follow(&stage.scenario(&start).unwrap(), &mut results);
+    settle(&mut play, &mut results);
+    assert!(play.standing.verdict.is_none() && play.standing.goals.iter().any(|goal| !goal.is_met));
 }

@@ -142,7 +142,7 @@ fn code_above_node_asks_parts_to_describe_themselves() {
         "cluster/src/measuring/view_losses.rs",
         "search/src/lineage.rs",
     ];
-    for name in ["cluster", "session", "report", "by_hand", "sweep", "search", "on_call"] {
+    for name in ["cluster", "words", "session", "driver", "report", "by_hand", "sweep", "search", "on_call"] {
         for (path, code) in sources(&root().join("crates").join(name).join("src")) {
             let is_word = |(at, word): (usize, &str)| {
                 let is_name = |letter: char| letter.is_alphanumeric() || letter == '_';

@@ -28,8 +28,8 @@ pub enum Scope {
 pub enum Refusal {
     /// The design cannot run in the level, or changes a fixed setting.
     Unusable(ScenarioError),
-    /// The design changes the level's data or statements. Holds a sentence for the player.
-    Forbidden(String),
+    /// The design changes the level's data or statements, or its runs have failed. Holds a sentence for the player.
+    Said(String),
 }
 
 impl From<ScenarioError> for Refusal {
@@ -42,7 +42,7 @@ impl fmt::Display for Refusal {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
         match self {
             Refusal::Unusable(error) => error.fmt(out),
-            Refusal::Forbidden(sentence) => out.write_str(sentence),
+            Refusal::Said(sentence) => out.write_str(sentence),
         }
     }
 }
@@ -91,7 +91,7 @@ impl Attempt {
     pub fn new(stage: &Stage, design: &Value, scope: Scope) -> Result<Attempt, Refusal> {
         let design = stage.sized(&without_board(design));
         if let Some(sentence) = stage.forbidden_change(&design)? {
-            return Err(Refusal::Forbidden(sentence));
+            return Err(Refusal::Said(sentence));
         }
         let (mut wanted, mut earlier) = (vec![Run::Of(stage.index())], Vec::new());
         let is_wanted = |(index, run, _): &(usize, Run, &Goal)| {

@@ -4,7 +4,7 @@
 //! with all earlier ones, and makes the scenarios in which a design runs. An [`attempt`] judges a design by them, so earlier
 //! goals have to hold too. A level's story and its sample solutions change a design by an [`edit`]; [`proof`] verifies
 //! those samples, and [`shown`] derives from them which parts and settings the board offers. After a win,
-//! [`comparison`] chooses the sample that differs most from the player's answer.
+//! [`comparison`] chooses the sample that differs most from the player's answer. [`play`] is the page's state of a level.
 
 pub mod attempt;
 #[cfg(not(target_arch = "wasm32"))]
@@ -12,6 +12,7 @@ pub mod bundled;
 pub mod comparison;
 pub mod edit;
 pub mod level;
+pub mod play;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod proof;
 pub mod shown;

@@ -12,9 +12,9 @@ use faultline_interview::pattern::Pattern;
 use faultline_interview::question::{Question, Requirement};
 use faultline_interview::review::Review;
 use faultline_interview::variants::classic_mistakes;
+use faultline_jobs::JobSource;
 use faultline_judge::rules::merged;
 use faultline_judge::work::{Done, Results};
-use faultline_jobs::JobSource;
 use faultline_scenario::design::Design;
 use serde_json::{Value, json};
 

@@ -4,10 +4,11 @@ use super::panel::{Act, Panel};
 use super::progress::{self, stars_view};
 use super::{LevelPanel, map};
 use crate::app::{Message, Popup};
+use crate::board::in_board_words;
 use crate::icon::icon;
 use crate::judging::{Working, mark};
 use crate::playground::Question;
-use faultline_campaign::attempt::{EarlierGoal, search_goal};
+use faultline_campaign::attempt::{EarlierGoal, Refusal, search_goal};
 use faultline_campaign::level::{BUDGET, LevelKind};
 use faultline_judge::Verdict;
 use faultline_judge::goal::{Goal, Judged};
@@ -18,7 +19,7 @@ use yew::prelude::*;
 
 impl Panel {
     pub(super) fn draw(&self, props: &LevelPanel, act: &Callback<Act>) -> Html {
-        let (stage, standing) = (&self.opened.stage, &self.standing);
+        let (stage, standing) = (&self.opened.stage, &self.play.standing);
         let (level, goals, stars) = (stage.level(), stage.goals(), progress::stars(&stage.level().name));
         let kind = match level.kind {
             LevelKind::Build => text!("campaign.kind.build"),
@@ -49,7 +50,7 @@ impl Panel {
 
     /// Renders what happens to a user in the run that is shown, while that misses a goal.
     fn bubble(&self, goals: &[Goal], props: &LevelPanel) -> Html {
-        let mut judged = goals.iter().zip(&self.standing.goals).filter(|_| self.is_own_run);
+        let mut judged = goals.iter().zip(&self.play.standing.goals).filter(|_| self.play.is_own_run);
         let Some((goal, _)) = judged.find(|(_, judged)| judged.verdict == Verdict::Broken) else {
             return Html::default();
         };
@@ -73,7 +74,7 @@ impl Panel {
 
     /// Renders the goals of the runs that the player does not watch: one line, and one more for each that fails.
     fn earlier(&self) -> Html {
-        let (stage, standing) = (&self.opened.stage, &self.standing);
+        let (stage, standing) = (&self.opened.stage, &self.play.standing);
         let label = match (stage.index(), stage.level().other_faults.is_empty()) {
             (0, true) => return Html::default(),
             (count, true) => text!("campaign.earlier", count),
@@ -83,14 +84,17 @@ impl Panel {
         if !failed.is_empty() {
             return failed.into_iter().map(|earlier| self.failed(earlier)).collect();
         }
-        let note =
-            if self.is_testing() { text!("campaign.testing") } else { text!("campaign.earlier.untested") };
+        let note = if self.play.is_testing() {
+            text!("campaign.testing")
+        } else {
+            text!("campaign.earlier.untested")
+        };
         let verdict = standing.verdict.map(|_| Verdict::Kept);
         row(verdict, label, html! { if verdict.is_none() { { note } } })
     }
 
     fn failed(&self, EarlierGoal { level, goal, run }: &EarlierGoal) -> Html {
-        let scenario = self.attempt.as_ref().ok().map(|attempt| attempt.runs()[*run].clone());
+        let scenario = self.play.attempt.iter().flatten().next().map(|attempt| attempt.runs()[*run].clone());
         let link = scenario.and_then(|scenario| {
             ShareLink { seed: scenario.seed, scenario, commands: Vec::new(), trace_hash: None, at: None }
                 .encode()
@@ -109,13 +113,13 @@ impl Panel {
     }
 
     fn actions(&self, props: &LevelPanel, act: &Callback<Act>) -> Html {
-        let (level, standing) = (self.opened.stage.level(), &self.standing);
-        let is_testing = self.is_testing();
+        let (level, standing) = (self.opened.stage.level(), &self.play.standing);
+        let is_testing = self.play.is_testing();
         let status = match standing.verdict {
             _ if props.running.has_draft() => text!("room.board-refused"),
-            _ if !self.is_own_run => text!("campaign.other-run"),
+            _ if !self.play.is_own_run => text!("campaign.other-run"),
             _ if is_testing => text!("campaign.testing"),
-            _ if self.has_further_designs => text!("campaign.first-design"),
+            _ if self.play.has_further_designs => text!("campaign.first-design"),
             Some(Verdict::Undecided) => text!("campaign.undecided"),
             Some(_) => text!("challenge.is-lost"),
             None if !standing.goals.is_empty() && standing.goals.iter().all(|goal| goal.is_met) => {
@@ -123,9 +127,13 @@ impl Panel {
             }
             None => "",
         };
+        let refusal = self.play.attempt.as_ref().and_then(|attempt| match attempt.as_ref().err()? {
+            Refusal::Unusable(error) => Some(in_board_words(&error.to_string(), &props.running.text)),
+            Refusal::Said(sentence) => Some(sentence.clone()),
+        });
         html! {
             <>
-                if let Some(why) = self.attempt.as_ref().err().filter(|why| !why.is_empty()) { <p class="refusal" role="alert">{ why.clone() }</p> }
+                if let Some(why) = refusal { <p class="refusal" role="alert">{ why }</p> }
                 <p class="level-status" role="status">{ status }</p>
                 <div class="level-actions">
                     <button class="primary" disabled={props.running.has_draft()} aria-disabled={is_testing.to_string()} onclick={act.reform(|_| Act::Test)}>
@@ -141,7 +149,7 @@ impl Panel {
     }
 
     fn win(&self, act: &Callback<Act>) -> Html {
-        let (stage, standing) = (&self.opened.stage, &self.standing);
+        let (stage, standing) = (&self.opened.stage, &self.play.standing);
         let level = stage.level();
         let cheap = text!("campaign.star.cheap", usd = Unit::Usd.written(level.star_usd));
         let search = search_goal(stage).map(|goal| match &standing.search {
@@ -153,7 +161,7 @@ impl Panel {
                 html! { <>{ found.found("") }{ watch(found.address.clone()) }</> },
             ),
         });
-        let other = self.alternative.as_ref().map(|other| &level.solutions[other.solution]);
+        let other = self.play.alternative.as_ref().map(|other| &level.solutions[other.solution]);
         html! {
             <>
                 <p class="level-won" role="status"><b>{ text!("challenge.is-won") }</b>{ stars_view(standing.stars) }</p>
@@ -180,7 +188,7 @@ impl Panel {
     /// Renders the links to further reading, and the ways to begin again.
     fn further(&self, act: &Callback<Act>) -> Html {
         let level = self.opened.stage.level();
-        let is_due = self.hints >= level.hints.len() || self.standing.is_won();
+        let is_due = self.hints >= level.hints.len() || self.play.standing.is_won();
         let start_over = |is_own: bool| act.reform(move |_: MouseEvent| Act::StartOver { is_own });
         let has_won_before = level.after.as_ref().is_some_and(|before| progress::stars(before) > 0);
         html! {
