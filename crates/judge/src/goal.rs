@@ -133,6 +133,14 @@ impl Goal {
         all
     }
 
+    /// Returns the index of the first of a scenario's named requests that the goal's figure reads.
+    pub fn request_in(&self, scenario: &Scenario) -> Option<u8> {
+        let figure = Expression::parse(&self.figure).ok()?;
+        let name =
+            figure.paths().into_iter().find_map(|path| path.get(2).filter(|_| path[1] == "requests"))?;
+        scenario.workload.requests.keys().position(|own| own == name).map(|index| index as u8)
+    }
+
     fn bound(&self) -> Option<Bound> {
         self.at_most.map(Bound::AtMost).or(self.at_least.map(Bound::AtLeast))
     }

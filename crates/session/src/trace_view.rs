@@ -20,6 +20,8 @@ pub struct TraceQuestion {
     pub cluster: u8,
     pub example: Example,
     pub is_write: bool,
+    /// Restricts the choice to the workload's named request with this index. One that was rejected then counts as failed.
+    pub plan: Option<u8>,
     /// The [example](faultline_words::explanation::Reason::example) of a cause, in place of a chosen request.
     pub request: Option<(u64, u64)>,
 }
@@ -97,24 +99,30 @@ impl TraceQuestion {
             Example::Failed => {
                 let failures = (1..)
                     .zip(session.clusters()[cluster].buckets().iter().map(|bucket| bucket.counts.failures()));
-                let (worst, _) =
-                    failures.filter(|(_, failures)| *failures > 0).max_by_key(|(_, failures)| *failures)?;
-                Some(SimTime(session.bucket().0 * worst))
+                let worst =
+                    failures.filter(|(_, failures)| *failures > 0).max_by_key(|(_, failures)| *failures);
+                worst
+                    .map(|(bucket, _)| SimTime(session.bucket().0 * bucket))
+                    .or(self.plan.map(|_| session.now()))
             }
             _ => Some(session.now()),
         }
     }
 
     fn choose(self, session: &Session, cluster: usize, moment: SimTime) -> Option<Request> {
-        let has_both = matches!(self.example, Example::Typical | Example::Slow | Example::Healthy);
+        let has_both = self.plan.is_none()
+            && matches!(self.example, Example::Typical | Example::Slow | Example::Healthy);
         WINDOWS.into_iter().find_map(|window| {
-            let (requests, _) =
+            let (mut requests, _) =
                 tracing::requests(session, cluster, SimTime(moment.0.saturating_sub(window.0)), moment);
-            let mut examples = tracing::by_outcome(session, &requests).into_iter();
-            let (_, request) = examples.find(|(example, request)| {
+            requests.retain(|request| self.plan.is_none() || request.plan == self.plan);
+            let found = tracing::by_outcome(session, &requests).into_iter().find(|(example, request)| {
                 *example == self.example && (!has_both || request.is_write == self.is_write)
-            })?;
-            Some(request)
+            });
+            let rejected = || requests.iter().rfind(|request| !request.outcome.is_ok()).copied();
+            found
+                .map(|(_, request)| request)
+                .or_else(|| rejected().filter(|_| self.plan.is_some() && self.example == Example::Failed))
         })
     }
 }

@@ -190,7 +190,7 @@ impl App {
         if let Popup::Bill(cluster) = popup {
             self.send_to_worker(ToWorker::Bill { cluster: Some(cluster) });
         }
-        if let Popup::Trace(..) | Popup::Cause(..) = popup {
+        if let Popup::Trace(..) | Popup::NamedRequest(..) | Popup::Cause(..) = popup {
             self.overlays.trace = None;
             self.send_to_worker(ToWorker::Pause);
         }

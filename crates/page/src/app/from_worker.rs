@@ -133,9 +133,12 @@ impl App {
         }
         (self.sizes_next, self.arrival.opens_at) = (None, None);
         // The diagram dialog would wait forever and hide the error.
-        self.overlays
-            .popup
-            .take_if(|(popup, _)| matches!(popup, Popup::Evidence(_) | Popup::Trace(..) | Popup::Cause(..)));
+        self.overlays.popup.take_if(|(popup, _)| {
+            matches!(
+                popup,
+                Popup::Evidence(_) | Popup::Trace(..) | Popup::NamedRequest(..) | Popup::Cause(..)
+            )
+        });
         if self.arrival.opening.take().is_some()
             && matches!(route::current(), Route::Link(_) | Route::Traffic(_))
         {

@@ -56,6 +56,8 @@ pub enum Popup {
     Evidence(Sight),
     /// The dialog that follows a request of a design, opened from a headline question.
     Trace(u8, Question),
+    /// The trace of an example of the first design's named request with this index.
+    NamedRequest(faultline_words::trace_words::Example, u8),
     /// The trace of the request that shows a cause in a cluster.
     Cause(u8, Rc<faultline_words::explanation::Reason>),
     /// The explanation of a term, both in its current context and from the glossary.

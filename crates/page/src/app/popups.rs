@@ -107,6 +107,7 @@ impl App {
                 later!(panels, BillPanel { name, hues: run.hues.clone(), bill, send })
             }
             Popup::Trace(cluster, question) => self.trace(run, *cluster, *question, None),
+            Popup::NamedRequest(..) => self.trace(run, 0, Question::Answers, None),
             Popup::Cause(cluster, cause) => self.trace(run, *cluster, Question::Answers, Some(cause.clone())),
             Popup::Evidence(sight) => later!(
                 panels,
@@ -172,10 +173,15 @@ impl App {
         else {
             return Html::default();
         };
+        let named = if let Some((Popup::NamedRequest(example, plan), _)) = self.overlays.popup {
+            Some((example, plan))
+        } else {
+            None
+        };
         let (layout, answer, send) = (run.layout.clone(), self.overlays.trace.clone(), self.send.clone());
         later!(
             panels,
-            TracePanel { cluster, layout, now: now.clone(), hue: *hue, question, cause, answer, send }
+            TracePanel { cluster, layout, now: now.clone(), hue: *hue, question, cause, named, answer, send }
         )
     }
 }

@@ -15,6 +15,7 @@ use faultline_judge::goal::{Goal, Judged};
 use faultline_quantity::Unit;
 use faultline_session::link::ShareLink;
 use faultline_texts::text;
+use faultline_words::trace_words::Example;
 use yew::prelude::*;
 
 impl Panel {
@@ -54,12 +55,16 @@ impl Panel {
         let Some((goal, _)) = judged.find(|(_, judged)| judged.verdict == Verdict::Broken) else {
             return Html::default();
         };
-        let trace = |question| Some((text!("campaign.show-request"), Popup::Trace(0, question)));
+        let plan = self.play.attempt.iter().flatten().find_map(|attempt| goal.request_in(&attempt.runs()[0]));
+        let trace = |question, example| {
+            let popup = plan.map_or(Popup::Trace(0, question), |plan| Popup::NamedRequest(example, plan));
+            Some((text!("campaign.show-request"), popup))
+        };
         let link = match (goal.promise, goal.unit) {
             _ if goal.name == BUDGET => Some((text!("cluster.bill"), Popup::Bill(0))),
-            (_, Unit::Ms) => trace(Question::Fast),
-            (Some(promise), _) if promise.is_about_answers() => trace(Question::Answers),
-            (_, Unit::Share) => trace(Question::Answers),
+            (_, Unit::Ms) => trace(Question::Fast, Example::Slow),
+            (Some(promise), _) if promise.is_about_answers() => trace(Question::Answers, Example::Failed),
+            (_, Unit::Share) => trace(Question::Answers, Example::Failed),
             _ => None,
         };
         html! {

@@ -39,6 +39,8 @@ pub struct TracePanel {
     pub question: Question,
     /// The cause whose example is shown, in place of a choice.
     pub cause: Option<Rc<Reason>>,
+    /// The example and the index of the named request that is shown, in place of a choice.
+    pub named: Option<(Example, u8)>,
     /// The worker's answer, or `None` until it arrives.
     pub answer: Option<Rc<TraceAnswer>>,
     pub send: Callback<Message>,
@@ -61,6 +63,9 @@ impl TracePanel {
     fn first(&self) -> (Example, bool) {
         if let Some(cause) = &self.cause {
             return (cause.example_kind(), false);
+        }
+        if let Some((example, _)) = self.named {
+            return (example, false);
         }
         let fits = |(example, _): &(Example, bool)| match self.question {
             Question::Answers => *example == Example::Failed,
@@ -86,7 +91,13 @@ fn Follower(props: &TracePanel) -> Html {
     let chosen = use_state(|| props.first());
     let request = props.cause.as_ref().and_then(|cause| cause.example);
     let fast = use_memo((), |()| FastLayer::new(Callback::noop()));
-    let question = TraceQuestion { cluster: props.cluster, example: chosen.0, is_write: chosen.1, request };
+    let question = TraceQuestion {
+        cluster: props.cluster,
+        example: chosen.0,
+        is_write: chosen.1,
+        plan: props.named.map(|(_, plan)| plan),
+        request,
+    };
     let send = props.send.clone();
     use_effect_with(question, move |question| send.emit(Message::Query(ToWorker::Trace(*question))));
     let answer = props.answer.as_deref().filter(|answer| answer.question == question);
@@ -119,7 +130,7 @@ fn Follower(props: &TracePanel) -> Html {
             <link rel="stylesheet" href={site::address("trace.css")} />
             if let Some(cause) = &props.cause {
                 <p class="evidence-sentence">{ marked(&cause.sentence) }</p>
-            } else {
+            } else if props.named.is_none() {
                 <div class="chips" role="radiogroup" aria-label={text!("trace.choose")}>{ for props.offered().map(chip) }</div>
                 if matches!(chosen.0, Example::Typical | Example::Slow) { <p class="hint">{ text!("trace.latest") }</p> }
             }

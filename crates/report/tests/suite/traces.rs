@@ -154,7 +154,8 @@ fn an_old_read_comes_with_the_write_that_reached_its_replica_too_late() {
     let delay = json!({"delay": {"from": at(PRIMARY), "to": at(REPLICA), "extra": {"constant_ms": 300}}});
     let store = json!({"database": {"replicas": 1, "replication": "asynchronous", "reads": "replica"}});
     let session = run(json!({}), store, json!({"reads": 0.5, "keys": 20, "rate_per_s": 50}), &[delay]);
-    let question = TraceQuestion { cluster: 0, example: Example::OldRead, is_write: false, request: None };
+    let question =
+        TraceQuestion { cluster: 0, example: Example::OldRead, is_write: false, plan: None, request: None };
     let (read, write) = (example(&session, Example::OldRead), example(&session, Example::EarlierWrite));
     assert_eq!(read.request.key, write.request.key);
     assert!(write.request.completed <= read.request.invoked);
@@ -192,5 +193,25 @@ fn all_content_the_examples_of_bundled_scenarios_add_up() {
                 assert_adds_up(&trace(&session, cluster, &request).expect(preset.name), preset.name);
             }
         }
+    }
+}
+
+#[test]
+fn an_example_can_be_asked_of_one_named_request() {
+    let store =
+        json!({"database": {"tables": "CREATE TABLE t (id BIGINT PRIMARY KEY, a BIGINT); -- 100 rows"}});
+    let requests = json!({
+        "absent": {"share": 1, "steps": ["SELECT a FROM t WHERE id = -1", "REQUIRE ROW"]},
+        "look": {"share": 1, "steps": ["SELECT a FROM t WHERE id = ?"]},
+        "set": {"share": 1, "steps": ["UPDATE t SET a = 1 WHERE id = ?"]},
+    });
+    let session = run(json!({}), store, json!({"rate_per_s": 30, "requests": requests}), &[]);
+    for (plan, example, name) in
+        [(0, Example::Failed, "absent"), (1, Example::Slow, "look"), (2, Example::Slow, "set")]
+    {
+        let question =
+            TraceQuestion { cluster: 0, example, is_write: false, plan: Some(plan), request: None };
+        let shown = &question.answer(&session).waterfalls[0];
+        assert!(shown.summary.contains(name), "{name}: {}", shown.summary);
     }
 }

@@ -238,8 +238,14 @@ fn assert_examples_are_real(session: &Session) {
     for explanation in (0..session.clusters().len()).flat_map(|cluster| explanations(session, cluster)) {
         for cause in explanation.main_causes().filter(|cause| cause.example.is_some()) {
             let (cluster, request) = (explanation.cluster, cause.example);
-            let answer = TraceQuestion { cluster, example: cause.example_kind(), is_write: false, request }
-                .answer(session);
+            let answer = TraceQuestion {
+                cluster,
+                example: cause.example_kind(),
+                is_write: false,
+                plan: None,
+                request,
+            }
+            .answer(session);
             let trace = answer
                 .waterfalls
                 .first()
