@@ -119,6 +119,13 @@ fn the_answer_beside_a_win_is_the_one_that_the_player_did_not_give() {
     };
     assert_eq!(other(json!({"nodes": 3})), 1);
     assert_eq!(other(json!({"machine": {"cores": 8, "machine_type": "EC2 m6i.2xlarge"}})), 0);
+    for (name, _) in LEVELS {
+        let stage = bundled::stage(name).unwrap();
+        for (chain, given) in [(0, 0), (0, 1), (1, 0), (1, 1)] {
+            let shown = alternative(&stage, &stage.reference(chain), &stage.solved(chain, given));
+            assert_ne!(shown.solution, given, "{name}, chain {chain}");
+        }
+    }
 }
 
 #[test]

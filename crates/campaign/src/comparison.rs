@@ -2,7 +2,6 @@
 
 use crate::edit::sections;
 use crate::level::CHAINS;
-use crate::shown::used_by;
 use crate::stage::Stage;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
@@ -23,10 +22,15 @@ pub fn alternative(stage: &Stage, start: &Value, won: &Value) -> Alternative {
         |chain: &usize| settings(stage, &stage.reference(*chain)).symmetric_difference(&start).count();
     let chain = (0..CHAINS).min_by_key(distance).unwrap_or(0);
     let changed = BTreeSet::from_iter(won.difference(&start).map(|(name, _)| name));
+    let reference = settings(stage, &stage.reference(chain));
+    // A setting counts twice if the player gave it the same value, and once for another value.
     let in_common = |solution: &usize| {
-        let mut used = used_by(&stage.level().solutions[*solution].edit.0[chain]);
-        used.retain(|name| name.matches('.').count() < 2);
-        100 * used.iter().filter(|name| changed.contains(name)).count() / used.len().max(1)
+        let solved = settings(stage, &stage.solved(chain, *solution));
+        let points = |own: &(String, String)| {
+            if won.contains(own) { 2 } else { usize::from(changed.contains(&own.0)) }
+        };
+        let points = Vec::from_iter(solved.difference(&reference).map(points));
+        1_000 * points.iter().sum::<usize>() / points.len().max(1)
     };
     // In a tie, the player has more likely found the first solution, to which the hints lead.
     let solution = (0..stage.level().solutions.len()).rev().min_by_key(in_common).unwrap_or(0);
@@ -34,13 +38,20 @@ pub fn alternative(stage: &Stage, start: &Value, won: &Value) -> Alternative {
 }
 
 /// Returns a design's kinds of parts, and all their top-level settings with their values, including the defaults.
+/// Each word of its tables counts as a setting.
 fn settings(stage: &Stage, design: &Value) -> BTreeSet<(String, String)> {
     let mut whole =
         stage.scenario(design).map(|own| json!(own.clusters[0])["design"].take()).unwrap_or_default();
     let mut all = BTreeSet::new();
     for (kind, settings) in sections(&mut whole) {
-        let own = settings.as_object().into_iter().flatten();
-        all.extend(own.map(|(name, value)| (format!("{kind}.{name}"), value.to_string())));
+        for (name, value) in settings.as_object().into_iter().flatten().filter(|(name, _)| *name != "name") {
+            match value.as_str().filter(|_| name == "tables") {
+                Some(sql) => {
+                    all.extend(sql.split_whitespace().map(|word| (word.to_uppercase(), String::new())))
+                }
+                None => _ = all.insert((format!("{kind}.{name}"), value.to_string())),
+            }
+        }
         all.insert((kind.clone(), String::new()));
     }
     all

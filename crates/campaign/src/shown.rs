@@ -23,7 +23,7 @@ pub fn shown(stage: &Stage) -> BTreeSet<String> {
     shown
 }
 
-pub(crate) fn used_by(edit: &Edit) -> Vec<String> {
+fn used_by(edit: &Edit) -> Vec<String> {
     let parts =
         edit.design.get("parts").and_then(Value::as_object).into_iter().flat_map(|parts| parts.values());
     let mut used = Vec::new();

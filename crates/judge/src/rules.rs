@@ -117,11 +117,12 @@ impl Rules<'_> {
         faults: &[Value],
         run: usize,
     ) -> Result<Scenario, ScenarioError> {
-        let mut faults = Value::from(faults);
-        if faults.to_string().contains("\"*") {
+        let mut faults = faults.to_vec();
+        if json!(faults).to_string().contains("\"*") {
             let calm = self.scenario(design, seed, &[], run)?;
             let names = node_names(&Design::of(&calm.clusters[0]), &calm.workload);
-            name_nodes(&mut faults, &Vec::from_iter(names.into_iter().map(|(name, _)| name)), run);
+            let names = Vec::from_iter(names.into_iter().map(|(name, _)| name));
+            faults.retain_mut(|fault| name_nodes(fault, &names, run));
         }
         let mut tree = self.world.clone();
         let own = json!({
@@ -193,7 +194,7 @@ impl Rules<'_> {
         while let Some(part) = next.pop() {
             if matches!(design.parts[part].content, Content::Ring(_) | Content::Database(_)) {
                 let problem = format!(
-                    "is reached without a {kind}; in this task every request passes one: draw the wire through it"
+                    "gets requests that pass no {kind}; in this task all must pass one: remove the direct wire"
                 );
                 let key = &design.parts[part].key;
                 return Err(ScenarioError::wrong(format!("{DESIGN}.parts.{key}"), problem));
@@ -285,24 +286,22 @@ fn cores_of(machine_type: &str) -> Option<u64> {
 }
 
 /// Replaces wildcard node names (`*-…`) in a fault with one of the player's nodes. If several match, each run
-/// picks a different one, so a design must survive the loss of each. If none matches, a non-existent name
-/// makes the fault a no-op.
-fn name_nodes(fault: &mut Value, names: &[String], run: usize) {
+/// picks a different one, so a design must survive the loss of each. Returns `false` if the design has no such node, and the
+/// fault is then left out.
+fn name_nodes(fault: &mut Value, names: &[String], run: usize) -> bool {
     match fault {
         Value::Array(entries) => {
             let endings: Vec<String> = entries.iter().filter_map(ending).map(str::to_string).collect();
             entries.retain(|entry| ending(entry).is_none());
-            if let Some(first) = endings.first() {
-                let fits = |name: &&String| endings.iter().any(|ending| name.ends_with(ending));
-                let fits: Vec<&String> = names.iter().filter(fits).collect();
-                let hit =
-                    if fits.is_empty() { format!("gone{first}") } else { fits[run % fits.len()].clone() };
-                entries.push(hit.into());
-            }
-            entries.iter_mut().for_each(|entry| name_nodes(entry, names, run));
+            let fits = Vec::from_iter(
+                names.iter().filter(|name| endings.iter().any(|ending| name.ends_with(ending))),
+            );
+            entries.extend(fits.get(run % fits.len().max(1)).map(|name| json!(name)));
+            (endings.is_empty() || !entries.is_empty())
+                && entries.iter_mut().all(|entry| name_nodes(entry, names, run))
         }
-        Value::Object(fields) => fields.values_mut().for_each(|field| name_nodes(field, names, run)),
-        _ => {}
+        Value::Object(fields) => fields.values_mut().all(|field| name_nodes(field, names, run)),
+        _ => true,
     }
 }
 

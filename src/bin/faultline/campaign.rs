@@ -185,7 +185,7 @@ fn attempt(stage: &Stage, file: &Path, is_quick: bool, json: bool) -> Result<Exi
     let scope = if is_quick { Scope::Win } else { Scope::Stars };
     let attempt = Attempt::new(stage, &design_of(file)?, scope).map_err(|refusal| match refusal {
         Refusal::Unusable(error) => unusable(file, error),
-        Refusal::Forbidden(sentence) => {
+        Refusal::Said(sentence) => {
             unusable(file, ScenarioError::wrong("design", format!("is not allowed. {sentence}")))
         }
     })?;

@@ -180,7 +180,7 @@ fn a_design_that_changes_the_world_is_refused_with_the_place() {
             "mysql_machine.cores: is 64; RDS MySQL Single-AZ db.m6i.large has 2",
         ),
         (json!({"placement": place}), "placement: moves people"),
-        (json!({"wires": past}), "parts.db: is reached without a service"),
+        (json!({"wires": past}), "parts.db: gets requests that pass no service"),
         (of("database", "db", json!({"replicas": 99})), "parts.db.database.replicas: is 99"),
     ] {
         let found = challenge.scenarios(&challenge.design(&difference)).expect_err(wanted).to_string();
