@@ -85,7 +85,12 @@ impl CardState {
             _ => now.words.clone(),
         };
         let regions = cluster.regions.iter().filter(|(_, parts)| parts.contains(&(index as u8)));
-        let regions = regions.map(|(name, _)| faultline_texts::name(name).to_string());
+        // A list could be cut off after its first name.
+        let regions = match Vec::from_iter(regions)[..] {
+            [] => None,
+            [(name, _)] => Some(faultline_texts::name(name).to_string()),
+            ref all => Some(text!("part.regions", count = all.len())),
+        };
         let words = Vec::from_iter(
             [words].into_iter().chain(waiting(&now)).chain(count(cluster, part)).chain(regions),
         )

@@ -117,7 +117,7 @@ pub struct Correctness {
 /// Summarizes the checkers' findings as the correctness headline.
 pub fn correctness(figures: &Figures) -> Correctness {
     let now = figures.answers;
-    let twice = figures.service.map_or(0, |service| service.views_counted_twice);
+    let twice = figures.views.as_ref().map_or(0, |views| views.counted_twice);
     let wrong = match (twice, now.stale_reads) {
         (0, 0) => None,
         (0, old) => Some(text!("question.old", count = whole(old))),

@@ -174,7 +174,9 @@ impl Diagnosis<'_> {
                 Finding::new(Mechanism::ThunderingHerd, full, Trouble::CatchingUp).by(Some(hit.fault)),
             );
         }
-        let filling = caches.into_iter().find(|cache| self.is_warming_up(*cache))?;
+        // Data that has outgrown a node's memory stays slow to read, however warm a cache gets.
+        let can_help = own.root.trouble != Trouble::DiskReads;
+        let filling = caches.into_iter().find(|cache| can_help && self.is_warming_up(*cache))?;
         Some(because(Mechanism::ColdCache, filling, Trouble::Cold))
     }
 
