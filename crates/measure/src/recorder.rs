@@ -58,6 +58,8 @@ pub struct Recorder {
     pub writes_between: u64,
     /// Whether the read that is being recorded has not found a row with which its table began.
     pub lacks_initial_row: bool,
+    /// Set for the next read if it has missed a write of its own request, which no client has been told of yet.
+    pub missed_in_request: Option<Stale>,
     /// Number of stale reads that have missed no write, but such a row.
     pub missed_initial_rows: u64,
     /// Number of write requests whose individual row writes were each recorded separately, and so must not be
@@ -139,6 +141,7 @@ impl Recorder {
             has_writes: false,
             writes_between: 0,
             lacks_initial_row: false,
+            missed_in_request: None,
             missed_initial_rows: 0,
             writes_concluded: 0,
             scans: Latencies::default(),
@@ -394,7 +397,7 @@ impl Recorder {
             self.visibility.followed(probe, &read.result);
         }
         let siblings = std::mem::take(&mut self.siblings);
-        let mut stale = self.acknowledged.read(read, &siblings);
+        let mut stale = self.acknowledged.read(read, &siblings).or(self.missed_in_request);
         if self.lacks_initial_row && stale.is_none() {
             self.missed_initial_rows += 1;
             stale = Some(Stale::of_initial_row(read));

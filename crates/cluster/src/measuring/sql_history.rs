@@ -8,7 +8,9 @@ use super::initial_rows::InitialRows;
 use super::watcher::Watcher;
 use crate::message::Output;
 use faultline_cells::marks::place;
-use faultline_engine::{NodeId, PagedVec, SimTime};
+use faultline_check::staleness::Stale;
+use faultline_check::violation::Witness;
+use faultline_engine::{NodeId, PagedVec, SimDuration, SimTime};
 use faultline_rows::answer::{Answer, Changed, Origin, RowRead};
 use faultline_rows::key::{IndexId, Key};
 use faultline_rows::store::Mark;
@@ -81,9 +83,12 @@ pub(super) struct TypedEnd {
 /// A request whose client waits, or a console's transaction.
 #[derive(Clone, Default)]
 struct Open {
-    answers: Vec<Rc<Answer>>,
-    /// The ids of the writes that its caller knows to be committed.
-    confirmed: Vec<u64>,
+    /// Each with the number of writes that were confirmed when its statement was sent.
+    answers: Vec<(Rc<Answer>, usize)>,
+    /// The ids of the writes that its caller knows to be committed, and since when.
+    confirmed: Vec<(u64, SimTime)>,
+    /// The number of those when its latest statement was sent.
+    confirmed_when_sent: usize,
     stored: Stored,
     /// The writes that it has left in a queue or a log, each with the key of its event.
     queued: Vec<(OperationId, KeyId)>,
@@ -133,6 +138,33 @@ pub struct SqlHistory {
 impl Open {
     fn new() -> Open {
         Open { unlogged: Some(Vec::new()), ..Open::default() }
+    }
+
+    fn has_confirmed(&self, write: u64) -> bool {
+        self.confirmed.iter().any(|(own, _)| *own == write)
+    }
+
+    fn outputs(&self) -> impl Iterator<Item = &faultline_rows::answer::Output> {
+        self.answers.iter().flat_map(|(answer, _)| &answer.result)
+    }
+
+    /// Describes a read as stale if it is older than one of the request's first `confirmed` writes.
+    fn missed_by(&self, read: &RowRead, confirmed: usize, invoked: SimTime) -> Option<Stale> {
+        self.confirmed[..confirmed].iter().find_map(|(write, at)| {
+            let (own, _) = self
+                .stored
+                .get(&(*write, read.key.clone()))
+                .filter(|(own, _)| own.version > read.mark.version)?;
+            let missed = Witness { operation: OperationId(*write), invoked, completed: *at };
+            Some(Stale {
+                versions: 1,
+                age: SimDuration::ZERO,
+                missed,
+                returned: None,
+                came_back: own.is_delete,
+                missed_own: true,
+            })
+        })
     }
 }
 
@@ -237,12 +269,17 @@ impl SqlHistory {
         match note.clone() {
             Note::Sent { call, statement, arguments } => {
                 let target = statement.target();
-                self.open(call).into_iter().for_each(|(_, open)| open.has_upkeep |= target.has_upkeep);
+                self.open(call).into_iter().for_each(|(_, open)| {
+                    open.has_upkeep |= target.has_upkeep;
+                    open.confirmed_when_sent = open.confirmed.len();
+                });
                 self.log_call(now, (call, Entry::Sent { call, statement, arguments }), target.needs_primary);
             }
             Note::Answered { call, answer } => {
                 match self.open(call) {
-                    Some((_, open)) if call == call.trunk() => open.answers.push(Rc::clone(&answer)),
+                    Some((_, open)) if call == call.trunk() => {
+                        open.answers.push((Rc::clone(&answer), open.confirmed_when_sent))
+                    }
                     Some((_, open)) => {
                         if let Ok(output) = &answer.result {
                             open.copies += output.affected.unwrap_or(0);
@@ -255,7 +292,7 @@ impl SqlHistory {
                 self.log_call(now, (call, Entry::Answered { call, answer }), false);
             }
             Note::Confirmed { write } => {
-                self.open(write).into_iter().for_each(|(_, open)| open.confirmed.push(write.0))
+                self.open(write).into_iter().for_each(|(_, open)| open.confirmed.push((write.0, now)))
             }
             Note::Stored { shard, rows } => {
                 for (key, mark, row) in rows.iter().cloned() {
@@ -349,7 +386,7 @@ impl Watcher {
         let Some(mut open) = history.open_typed.remove(&first) else { return };
         let mut end = TypedEnd {
             done: *done,
-            answer: open.answers.last().cloned(),
+            answer: open.answers.last().map(|(answer, _)| Rc::clone(answer)),
             written: open.stored.keys().map(|(_, key)| key.clone()).collect(),
             copies: (std::mem::take(&mut open.copies), std::mem::take(&mut open.changed_copies)),
             is_queued: !open.queued.is_empty(),
@@ -357,10 +394,8 @@ impl Watcher {
         };
         if open.goes_on && done.outcome.is_ok() {
             // A snapshot can be older than the writes that the checkers remember.
-            let mut outputs = open.answers.drain(..);
-            self.recorder.unchecked +=
-                u64::from(outputs.any(|own| own.result.iter().any(|own| own.reads.is_some())));
-            drop(outputs);
+            self.recorder.unchecked += u64::from(open.outputs().any(|own| own.reads.is_some()));
+            open.answers.clear();
             history.open_typed.insert(first, open);
         } else {
             let stale_reads = self.recorder.counts.stale_reads;
@@ -374,22 +409,31 @@ impl Watcher {
         self.heard.push((client, Output::Client(ClientEvent::Concluded { done: *done, has_writes: false })));
     }
 
-    fn conclude(&mut self, now: SimTime, client: NodeId, (id, open): (OperationId, Open), done: &Completed) {
+    fn conclude(
+        &mut self,
+        now: SimTime,
+        client: NodeId,
+        (id, mut open): (OperationId, Open),
+        done: &Completed,
+    ) {
         let Some(history) = &mut self.sql else { return };
         if open.unlogged.is_none() {
             history.append(now, Entry::Ended(id, done.outcome));
         }
         history.results.iter_mut().for_each(|results| {
-            let rows =
-                open.answers.iter().flat_map(|answer| &answer.result).filter_map(|own| own.affected).sum();
-            results.extend(open.answers.last().map(|last| (done.id, (Rc::clone(last), [rows, open.copies]))))
+            let rows = open.outputs().filter_map(|own| own.affected).sum();
+            results.extend(
+                open.answers.last().map(|(last, _)| (done.id, (Rc::clone(last), [rows, open.copies]))),
+            )
         });
         if !done.outcome.is_ok() {
             history.failed_upkeeps += u64::from(open.has_upkeep && done.outcome.is_failure());
+        }
+        self.check_reads(now, client, done, &open);
+        if !done.outcome.is_ok() {
             return;
         }
-        self.check_reads(now, client, done, &open.answers);
-        for (id, key) in open.queued.into_iter().filter(|(write, _)| open.confirmed.contains(&write.0)) {
+        for (id, key) in open.queued.iter().copied().filter(|(write, _)| open.has_confirmed(write.0)) {
             let write =
                 Completed { id, kind: OperationKind::Write, key, result: Versioned::default(), ..*done };
             self.acknowledge(&write, now);
@@ -397,8 +441,8 @@ impl Watcher {
             // Until a worker has run it, nobody knows the rows whose reads could miss it.
             self.recorder.unchecked += 1;
         }
-        let mut stored = open.stored;
-        stored.retain(|(write, _), _| open.confirmed.contains(write));
+        let mut stored = std::mem::take(&mut open.stored);
+        stored.retain(|(write, _), _| open.has_confirmed(*write));
         self.each_write(stored, |watcher, written| {
             // A shard that has only prepared the row has not given it a version, which reads could be compared with.
             if written.0.version == 0 {
@@ -435,12 +479,20 @@ impl Watcher {
         }
     }
 
-    fn check_reads(&mut self, now: SimTime, client: NodeId, done: &Completed, answers: &[Rc<Answer>]) {
+    /// Checks the reads of a request. Of one that has not succeeded, only those count that have missed its own writes.
+    fn check_reads(&mut self, now: SimTime, client: NodeId, done: &Completed, open: &Open) {
         let (blueprint, stale_reads) = (Rc::clone(&self.blueprint), self.recorder.counts.stale_reads);
         let Some(tables) = blueprint.traffic.keys.row_ids() else { return };
-        for reads in answers.iter().flat_map(|answer| &answer.result).flat_map(|output| &output.reads) {
+        let all = open.answers.iter().filter_map(|(answer, confirmed)| {
+            Some((answer.result.as_ref().ok()?.reads.as_ref()?, *confirmed))
+        });
+        for (reads, confirmed) in all {
             let (mut is_partial, mut stale) = (reads.is_partial, None);
             for read in &reads.rows {
+                let missed = open.missed_by(read, confirmed, done.invoked);
+                if missed.is_none() && !done.outcome.is_ok() {
+                    continue;
+                }
                 let since =
                     self.sql.as_ref().and_then(|history| history.outdated_since(tables, read, done.invoked));
                 if let (Some(since), Some(requests), Some(request)) =
@@ -469,17 +521,26 @@ impl Watcher {
                 let is_due = |own: &SqlHistory| own.initial_rows.should_exist(&*tables.database, &read.key);
                 self.recorder.lacks_initial_row =
                     result.version == 0 && self.sql.as_deref().is_some_and(is_due);
+                self.recorder.missed_in_request = missed;
                 let (kind, before) = (OperationKind::Read, self.recorder.counts.stale_reads);
                 self.ended(
                     now,
                     client,
-                    Completed { kind, key, result, served_by, shard: read.shard, ..*done },
+                    Completed {
+                        kind,
+                        key,
+                        result,
+                        served_by,
+                        shard: read.shard,
+                        outcome: Outcome::Ok,
+                        ..*done
+                    },
                     false,
                 );
-                self.recorder.lacks_initial_row = false;
+                (self.recorder.lacks_initial_row, self.recorder.missed_in_request) = (false, None);
                 stale = (self.recorder.counts.stale_reads > before).then_some(&read.key);
             }
-            self.recorder.unchecked += u64::from(is_partial);
+            self.recorder.unchecked += u64::from(is_partial && done.outcome.is_ok());
         }
         if let Some(history) = self
             .sql

@@ -109,3 +109,29 @@ fn rejected_requests_do_not_delay_a_recovery() {
     assert!(report["clusters"][0]["operations"]["rejected"].as_u64() > Some(100));
     assert_eq!(report["checks"][0]["verdict"], "kept");
 }
+
+#[test]
+fn a_read_that_misses_a_write_of_its_own_request_is_stale() {
+    let insert = [
+        "INSERT INTO comments VALUES (:id, ?)",
+        "SELECT body FROM comments WHERE id = :id + 0",
+        "REQUIRE ROW",
+    ];
+    let delete =
+        ["DELETE FROM comments WHERE id = :id", "SELECT body FROM comments WHERE id = :id", "REQUIRE NO ROW"];
+    for steps in [insert, delete] {
+        let run = |reads: &str, steps: &[&str]| {
+            report(
+                posts(steps),
+                site(json!({"replicas": 1, "binlog_send_ms": 40, "reads": reads})),
+                json!([]),
+            )
+        };
+        // The application itself counts them: it rejects each such request.
+        let required = run("replica", &steps);
+        assert!(required["stale_reads"].as_u64() > Some(30), "{steps:?}");
+        assert_eq!(required["stale_reads"], required["operations"]["rejected"], "{steps:?}");
+        assert!(run("replica", &steps[..2])["stale_reads"].as_u64() > Some(30), "{steps:?}");
+        assert_eq!(run("primary", &steps)["stale_reads"], 0, "{steps:?}");
+    }
+}
