@@ -9,6 +9,7 @@ use super::suspects::Hit;
 use super::tables::dropped_indexes;
 use crate::measuring::injected::InjectedFault;
 use crate::measuring::trouble::Trouble;
+use faultline_describe::status::Obstacle;
 use faultline_engine::{NodeId, SimDuration, SimTime};
 use faultline_scenario::design::Content;
 use faultline_scenario::fault::FaultSpec;
@@ -174,9 +175,14 @@ impl Diagnosis<'_> {
                 Finding::new(Mechanism::ThunderingHerd, full, Trouble::CatchingUp).by(Some(hit.fault)),
             );
         }
-        // Data that has outgrown a node's memory stays slow to read, however warm a cache gets.
-        let can_help = own.root.trouble != Trouble::DiskReads;
-        let filling = caches.into_iter().find(|cache| can_help && self.is_warming_up(*cache))?;
+        let filling = caches.into_iter().find(|cache| self.is_warming_up(*cache))?;
+        // Data that has outgrown a store's memory stays slow to read, however warm a cache gets.
+        let reads_disk = |node: &NodeId| {
+            matches!(self.history.obstacle(*node, window.since_start()), Some((Obstacle::DiskReads, _)))
+        };
+        if let Some(server) = self.view.nodes_of(part).find(reads_disk) {
+            return Some(Finding::new(Mechanism::DiskReads, server, Trouble::DiskReads));
+        }
         Some(because(Mechanism::ColdCache, filling, Trouble::Cold))
     }
 

@@ -333,7 +333,7 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
     let key = run.blueprint().traffic.keys.name(violation.key);
     let (own, own_at) = (client(first), at(first.completed));
     match (violation.broken, second) {
-        (Broken::StaleRead { served_by, .. }, Some(missed)) => {
+        (Broken::StaleRead { served_by, came_back, .. }, Some(missed)) => {
             let read = tap.operations.iter().find(|operation| operation.id == first.operation);
             let saw = value_of(run, violation.key, read.map_or(0, |read| read.result.value));
             let why = match served_by {
@@ -344,6 +344,20 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
                 ServedBy::Index => text!("space-time.from_index"),
                 ServedBy::Service => text!("space-time.from_service"),
             };
+            // A request of statements has no value of its own.
+            if read.is_some_and(|read| matches!(read.kind, OperationKind::Query | OperationKind::Execute)) {
+                let (writer, written_at) = (client(missed), at(missed.completed));
+                return text!(
+                    "space-time.stale-row",
+                    reader = own,
+                    key,
+                    read_at = own_at,
+                    writer,
+                    written_at,
+                    came_back,
+                    why
+                );
+            }
             text!(
                 "space-time.stale",
                 reader = own,

@@ -133,6 +133,9 @@ pub(super) fn describe(
             Effect::LostWrites => {
                 (Some(count), text!("explanation.effect.lost", count = whole(count), in_all))
             }
+            Effect::StaleReads if worst.peak == 0.0 => {
+                (Some(count), text!("explanation.effect.old-at-once", count = whole(count), in_all))
+            }
             Effect::StaleReads => (
                 Some(count),
                 text!("explanation.effect.old", count = whole(count), in_all, age = milliseconds(worst.peak)),
