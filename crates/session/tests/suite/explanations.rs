@@ -577,7 +577,7 @@ fn of_two_faults_each_is_told_for_what_it_did() {
             failover,
             0.7,
             json!([cut, crash(6_000, server)]),
-            "held them back: No message from",
+            "held them back: Messages from",
             "no error and no long wait",
         ),
         (

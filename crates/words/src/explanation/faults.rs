@@ -96,7 +96,7 @@ fn event(designs: &[Names], fault: &FaultSpec) -> String {
         FaultSpec::Crash { disk_lost, .. } => {
             text!("explanation.fault.crash", nodes, one, is_disk_lost = disk_lost)
         }
-        FaultSpec::Kill { .. } => text!("explanation.fault.kill", nodes, one),
+        FaultSpec::Kill { .. } => text!("explanation.fault.kill", nodes, one = one && !fault.names_places()),
         FaultSpec::Restart { .. } => text!("explanation.fault.restart", nodes, one),
         FaultSpec::Pause { .. } => text!("explanation.fault.pause", nodes, one),
         FaultSpec::SlowMachine { factor, .. } => text!("explanation.fault.slow-machine", nodes, one, factor),
