@@ -344,8 +344,8 @@ fn sentence(run: &ClusterRun, tap: &Tap, violation: &Violation) -> String {
                 ServedBy::Index => text!("space-time.from_index"),
                 ServedBy::Service => text!("space-time.from_service"),
             };
-            // A request of statements has no value of its own.
-            if read.is_some_and(|read| matches!(read.kind, OperationKind::Query | OperationKind::Execute)) {
+            // The rows of tables have no single value.
+            if run.database().is_some() {
                 let (writer, written_at) = (client(missed), at(missed.completed));
                 return text!(
                     "space-time.stale-row",
