@@ -36,8 +36,13 @@ impl Evidence {
     pub fn read(json: &str, asked: &Value) -> Result<Evidence, String> {
         let tree =
             parse_tree(json).map_err(|error| format!("what came of the run cannot be read: {error}"))?;
-        let Value::Object(report) = &tree["report"] else { return Err("the run has no report".to_string()) };
-        let mut report: Map<String, Value> = report.clone();
+        Evidence::of(&tree["report"], &tree, asked)
+    }
+
+    /// Takes a run's report, and the `tree` of its outcome.
+    pub fn of(report: &Value, tree: &Value, asked: &Value) -> Result<Evidence, String> {
+        let mut report = report.as_object().cloned().ok_or("the run has no report")?;
+        report.remove("outcome");
         let mut of_clusters = list(&report["clusters"]).to_vec();
         for cluster in &mut of_clusters {
             cluster["busy"] = busy(cluster);

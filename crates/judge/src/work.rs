@@ -78,7 +78,7 @@ impl Results {
     }
 
     /// Returns the cached JSON report of a valid scenario, including the `remedies` and `cures` of its [`outcome`], or the
-    /// run that is missing.
+    /// run that is missing. The rest of that is under `outcome`.
     pub fn report(&self, scenario: &Scenario) -> Result<&Value, Work> {
         self.run(scenario, Detail::Explained)
     }
@@ -183,6 +183,7 @@ impl JobSource for Results {
                 for field in ["remedies", "cures", "found"] {
                     report[field] = outcome[field].take();
                 }
+                report["outcome"] = outcome;
                 self.reports.insert(key, report);
             }
             Done::Searched(done) => {

@@ -65,11 +65,6 @@ impl<T> WorkerPool<T> {
         self.0.iter().any(|worker| worker.task.is_none())
     }
 
-    /// Returns the tasks in progress.
-    pub fn tasks(&self) -> impl Iterator<Item = &T> {
-        self.0.iter().filter_map(|worker| worker.task.as_ref())
-    }
-
     /// Sends a task's message to an idle worker. Panics if no worker is idle.
     pub fn submit(&mut self, task: T, message: ToWorker) {
         let worker = self.0.iter_mut().find(|worker| worker.task.is_none()).expect("a worker is idle");

@@ -4,13 +4,12 @@
 
 use super::Outage;
 use crate::icon::icon;
+use crate::judging::{RESULTS, Working};
 use crate::storage;
-use crate::worker_task::WorkerTask;
 use faultline_judge::Verdict;
 use faultline_judge::outage::judge;
 use faultline_page_state::shared::Shared;
 use faultline_scenario as scenario;
-use faultline_scenario::document::parse_tree;
 use faultline_texts::text;
 use serde_json::Value;
 use yew::prelude::*;
@@ -26,23 +25,38 @@ pub struct Props {
 
 #[component]
 pub fn Goal(props: &Props) -> Html {
-    let judged = use_state(|| None::<Result<Vec<(Verdict, String)>, String>>);
-    use_effect_with(props.scenario.clone(), {
-        let (judged, outage, is_own) = (judged.setter(), props.outage.clone(), props.is_own);
-        move |shown| {
-            judged.set(None);
-            let (shown, checked) = (shown.to_string(), outage.with_checks(shown));
-            let on_done = move |outcome: Result<String, String>| {
-                let all = outcome.and_then(|json| judge_all(&outage, &shown, &json));
-                if is_own && matches!(all.as_deref(), Ok([(Verdict::Kept, _)])) {
-                    storage::write_text(&outage.storage_key(), &shown);
-                }
-                judged.set(Some(all));
-            };
-            let task = WorkerTask::report(checked, on_done.into());
-            move || drop(task)
-        }
+    let (redraw, failure) = (use_force_update(), use_state_eq(|| None::<String>));
+    let scenarios = use_memo(props.scenario.clone(), |shown| {
+        RESULTS.with_borrow_mut(|results| results.clear());
+        failure.set(None);
+        let parse = |json: String| scenario::parse(&json).map_err(|error| error.to_string());
+        let outage = &props.outage;
+        Ok([
+            parse(outage.scenario.to_string())?,
+            parse(shown.to_string())?,
+            parse(outage.with_checks(shown))?,
+        ])
     });
+    let judged = (*scenarios).as_ref().map_err(String::clone).and_then(|[original, shown, checked]| {
+        let judge_all = |report: &Value| {
+            Vec::from_iter(
+                (0..shown.clusters.len())
+                    .map(|cluster| judge(&props.outage.story, original, shown, report, cluster)),
+            )
+        };
+        (*failure).clone().map_or_else(
+            || Ok(RESULTS.with_borrow(|results| results.measurements(checked).map(judge_all))),
+            Err,
+        )
+    });
+    let is_won = props.is_own && matches!(&judged, Ok(Ok(all)) if matches!(all[..], [(Verdict::Kept, _)]));
+    let key = props.outage.storage_key();
+    use_effect_with(is_won.then(|| props.scenario.to_string()), move |won| {
+        won.iter().for_each(|won| _ = storage::write_text(&key, won))
+    });
+    let on_done = move |done: Result<(), String>| {
+        done.map_or_else(|why| failure.set(Some(why)), |()| redraw.force_update())
+    };
     let verdict = |(outcome, said): &(Verdict, String)| {
         let sign = match outcome {
             Verdict::Kept => "ok",
@@ -51,19 +65,12 @@ pub fn Goal(props: &Props) -> Html {
         };
         html! { <p class={format!("is-{sign}")}>{ icon(sign) }{ said.clone() }</p> }
     };
-    let content = match &*judged {
-        None => html! { <p>{ text!("outage.goal.checking") }</p> },
-        Some(Err(why)) => html! { <p class="refusal">{ why.clone() }</p> },
-        Some(Ok(all)) => all.iter().map(verdict).collect(),
+    let content = match judged {
+        Err(why) => html! { <p class="refusal">{ why }</p> },
+        Ok(Err(work)) => {
+            html! { <><p>{ text!("outage.goal.checking") }</p><Working pending={vec![work]} {on_done} /></> }
+        }
+        Ok(Ok(all)) => all.iter().map(verdict).collect(),
     };
     html! { <div class="goal" role="status">{ content }</div> }
-}
-
-fn judge_all(outage: &Outage, shown: &str, outcome: &str) -> Result<Vec<(Verdict, String)>, String> {
-    let parse = |json: &str| scenario::parse(json).map_err(|error| error.to_string());
-    let (original, shown) = (parse(&outage.scenario.to_string())?, parse(shown)?);
-    let report = &parse_tree(outcome).unwrap_or_default()["report"];
-    Ok((0..shown.clusters.len())
-        .map(|cluster| judge(&outage.story, &original, &shown, report, cluster))
-        .collect())
 }

@@ -24,7 +24,7 @@ impl Interview {
         let estimated =
             text!("interview.estimated", right = right(&card.estimates), all = card.estimates.len());
         // After a link is opened, missing runs are still being executed.
-        let is_whole = self.queue.is_idle();
+        let is_whole = self.running.is_empty();
         html! {
             <section class="scorecard" aria-labelledby="scorecard-title">
                 <h2 id="scorecard-title">{ card.title.clone() }</h2>

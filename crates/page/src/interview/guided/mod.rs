@@ -8,7 +8,6 @@ mod card;
 mod chart;
 mod page;
 mod parts;
-mod queue;
 mod runs;
 mod state;
 mod words;

@@ -64,7 +64,7 @@ impl Interview {
 
     /// Renders the button that cancels running experiments.
     fn stop_button(&self, experiments: &[Experiment]) -> Html {
-        let running = experiments.iter().filter(|one| self.queue.has(&one.name));
+        let running = experiments.iter().filter(|one| self.running.contains_key(&one.name));
         let names: Vec<String> = running.map(|one| one.name.clone()).collect();
         if names.is_empty() {
             return Html::default();
@@ -92,7 +92,7 @@ impl Interview {
     }
 
     fn progress(&self, experiment: &Experiment) -> String {
-        if self.queue.has(&experiment.name) {
+        if self.running.contains_key(&experiment.name) {
             text!("interview.running").to_string()
         } else if self.runs.contains_key(&experiment.name) {
             text!("interview.ran").to_string()
@@ -153,7 +153,7 @@ impl Interview {
     /// Renders a comparison table with one experiment per row.
     pub fn comparison(&self, walk: &Walk, comparison: &Comparison) -> Html {
         let names = comparison.rows.first().map_or_else(Vec::new, |row| walk.cluster_names(row));
-        let running = comparison.rows.iter().filter(|row| self.queue.has(&row.name)).count();
+        let running = comparison.rows.iter().filter(|row| self.running.contains_key(&row.name)).count();
         let status = match running {
             0 => String::new(),
             left => text!("interview.left", runs = left),

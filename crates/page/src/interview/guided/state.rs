@@ -1,17 +1,16 @@
 //! The guided interview's state and messages.
 
 use super::Guided;
-use super::queue::{Job, RunQueue};
 use crate::gallery::set_title;
+use crate::judging::{RESULTS, Working};
 use crate::player::now_ms;
-use crate::worker_pool::{WorkerEvent, WorkerId};
 use crate::{clipboard, route};
-use faultline_driver::protocol::FromWorker;
 use faultline_guided::answers::Answers;
 use faultline_guided::evidence::Evidence;
 use faultline_guided::question::{Part, Question};
 use faultline_guided::scorecard::Runs;
 use faultline_guided::walk::{Position, Walk};
+use faultline_judge::work::Work;
 use faultline_page_state::route::Route;
 use faultline_scenario::Scenario;
 use faultline_session::link::ShareLink;
@@ -36,20 +35,12 @@ pub enum Message {
     Run(Vec<String>),
     /// Cancels the experiments with these names.
     Stop(Vec<String>),
-    WorkerEvent(WorkerEvent),
-    /// An experiment could not be run.
-    Failed(String, String),
+    Worked(Result<(), String>),
     SetTimed(bool),
     Tick,
     CopyLink,
     Copied(bool),
     Print,
-}
-
-/// The scenario that an experiment would run with the current design.
-pub struct Plan {
-    scenario: Scenario,
-    json: String,
 }
 
 pub struct Interview {
@@ -59,10 +50,11 @@ pub struct Interview {
     /// The experiment results for the current design.
     pub runs: Runs,
     /// Each experiment's scenario, or the reason why it cannot run, by experiment name.
-    pub plans: BTreeMap<String, Result<Plan, String>>,
+    pub plans: BTreeMap<String, Result<Scenario, String>>,
     /// The error of each failed run, by experiment name.
     pub failed: BTreeMap<String, String>,
-    pub queue: RunQueue,
+    /// The runs that are under way, by experiment name.
+    pub running: BTreeMap<String, Work>,
     pub failure: Option<String>,
     /// Whether copying the link succeeded, or `None` if it was not attempted.
     pub copied: Option<bool>,
@@ -79,7 +71,7 @@ impl Component for Interview {
     fn create(context: &Context<Self>) -> Self {
         let send = context.link().callback(|message| message);
         let mut interview = Interview {
-            queue: RunQueue::new(send.clone()),
+            running: BTreeMap::new(),
             send,
 
             walk: None,
@@ -120,17 +112,14 @@ impl Component for Interview {
             }
             Message::Stop(experiments) => {
                 for name in experiments {
-                    self.queue.stop(&name);
+                    self.running.remove(&name);
                     self.failed.insert(name, text!("interview.stopped").to_string());
                 }
             }
-            Message::WorkerEvent(WorkerEvent(worker, Ok(reply))) => self.receive(worker, reply),
-            Message::WorkerEvent(WorkerEvent(worker, Err(why))) => {
-                if let Some(job) = self.queue.broke(worker) {
-                    self.failed.insert(job.experiment, why);
-                }
-            }
-            Message::Failed(experiment, why) => drop(self.failed.insert(experiment, why)),
+            Message::Worked(Ok(())) => self.run_what_is_missing(),
+            Message::Worked(Err(why)) => self
+                .failed
+                .extend(std::mem::take(&mut self.running).into_keys().map(|name| (name, why.clone()))),
             Message::SetTimed(timed) => {
                 self.change(|walk| walk.set_timed(timed));
                 self.tick_if_timed();
@@ -147,7 +136,8 @@ impl Component for Interview {
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        self.page()
+        let pending = Vec::from_iter(self.running.values().cloned());
+        html! { <>{ self.page() }<Working {pending} on_done={self.send.reform(Message::Worked)} /></> }
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
@@ -175,7 +165,7 @@ impl Interview {
         self.runs.clear();
         self.plans.clear();
         self.failed.clear();
-        self.queue.forget();
+        self.running.clear();
         match opened(text, link) {
             Ok(walk) => {
                 self.walk = Some(walk);
@@ -230,16 +220,13 @@ impl Interview {
         let mut plans = BTreeMap::new();
         for (place, part) in walk.places().filter(|(place, part)| walk.has_part(*place, part)) {
             for experiment in part.experiments() {
-                let plan = walk.scenario_of(place, experiment).map(|scenario| {
-                    let json = serde_json::to_string(&scenario).expect("a scenario is JSON");
-                    Plan { scenario, json }
-                });
+                let plan = walk.scenario_of(place, experiment);
                 plans.insert(experiment.name.clone(), plan.map_err(|error| error.to_string()));
             }
         }
         let before = std::mem::replace(&mut self.plans, plans);
         let is_same = |name: &String| match (before.get(name), self.plans.get(name)) {
-            (Some(Ok(before)), Some(Ok(now))) => before.json == now.json,
+            (Some(Ok(before)), Some(Ok(now))) => before == now,
             _ => false,
         };
         self.runs.retain(|name, _| is_same(name));
@@ -247,31 +234,22 @@ impl Interview {
         self.run_what_is_missing();
     }
 
-    /// Queues the experiments that were started but have no result, which is all of them after opening a
-    /// link.
+    /// Takes the results of the experiments that were started, and lists those that have none, which is all of them after
+    /// opening a link.
     fn run_what_is_missing(&mut self) {
+        self.running.clear();
         let Some(walk) = &self.walk else { return };
-        let is_missing = |name: &&String| !self.runs.contains_key(*name) && !self.failed.contains_key(*name);
-        for name in walk.answers().ran.iter().filter(is_missing) {
-            if let Some(Ok(plan)) = self.plans.get(name) {
-                self.queue.add(Job { experiment: name.clone(), scenario: plan.json.clone() });
+        for name in &walk.answers().ran {
+            let is_missing = !self.runs.contains_key(name) && !self.failed.contains_key(name);
+            let Some(Ok(scenario)) = self.plans.get(name).filter(|_| is_missing) else { continue };
+            let evidence = |report: &serde_json::Value| {
+                Evidence::of(report, &report["outcome"], &walk.question().asked())
+            };
+            match RESULTS.with_borrow(|results| results.report(scenario).map(evidence)) {
+                Ok(Ok(evidence)) => _ = self.runs.insert(name.clone(), Rc::new(evidence)),
+                Ok(Err(why)) => _ = self.failed.insert(name.clone(), why),
+                Err(work) => _ = self.running.insert(name.clone(), work),
             }
-        }
-    }
-
-    fn receive(&mut self, worker: WorkerId, reply: FromWorker) {
-        let Some(job) = self.queue.done(worker) else { return };
-        let is_wanted =
-            matches!(self.plans.get(&job.experiment), Some(Ok(plan)) if plan.json == job.scenario);
-        let Some(walk) = self.walk.as_ref().filter(|_| is_wanted) else { return };
-        let came = match reply {
-            FromWorker::Reported(json) => Evidence::read(&json, &walk.question().asked()),
-            FromWorker::Refused(why) => Err(why),
-            _ => return,
-        };
-        match came {
-            Ok(evidence) => drop(self.runs.insert(job.experiment, Rc::new(evidence))),
-            Err(why) => drop(self.failed.insert(job.experiment, why)),
         }
     }
 
@@ -306,7 +284,7 @@ impl Interview {
 
     /// Returns the URL that opens an experiment in the playground.
     pub fn playground(&self, experiment: &str) -> Option<String> {
-        link_of(self.plans.get(experiment)?.as_ref().ok()?.scenario.clone())
+        link_of(self.plans.get(experiment)?.as_ref().ok()?.clone())
     }
 
     /// Returns the URL that opens the design, as of the end of the current step, in the playground.
