@@ -10,7 +10,7 @@ use faultline_texts::text;
 
 /// The version number of the simulator's behaviour. Increment it with every fix that changes trace hashes;
 /// `crates/report/tests/suite/behaviours.rs` detects such a fix, and says what to do.
-pub const BEHAVIOUR: u16 = 26;
+pub const BEHAVIOUR: u16 = 27;
 
 /// The behaviour version assumed for links and files that predate the version number.
 pub const FIRST_BEHAVIOUR: u16 = 1;

@@ -461,6 +461,7 @@ impl Application {
         let route = &mut self.called[usize::from(place)].route;
         let statement = task.program.and_then(|program| self.sql_requests.get(&program)?.call.clone());
         match self.batches.get(&id) {
+            Some(steps) if steps.sql().is_some() => ctx.send(route.node(endpoint), steps.clone()),
             Some(batch) => route.send_batch(endpoint, batch, ctx),
             None if let Some(call) = statement => {
                 route.send_statement(endpoint, Statement { request, call }, ctx)

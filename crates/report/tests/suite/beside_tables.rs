@@ -121,11 +121,10 @@ fn a_read_that_misses_a_write_of_its_own_request_is_stale() {
         ["DELETE FROM comments WHERE id = :id", "SELECT body FROM comments WHERE id = :id", "REQUIRE NO ROW"];
     for steps in [insert, delete] {
         let run = |reads: &str, steps: &[&str]| {
-            report(
-                posts(steps),
-                site(json!({"replicas": 1, "binlog_send_ms": 40, "reads": reads})),
-                json!([]),
-            )
+            let (mut parts, wires) = site(json!({"replicas": 1, "binlog_send_ms": 40, "reads": reads}));
+            // With so many rows, no two requests meet at one.
+            parts["db"]["database"]["tables"] = TABLES.replace("100 rows", "10000 rows").into();
+            report(posts(steps), (parts, wires), json!([]))
         };
         // The application itself counts them: it rejects each such request.
         let required = run("replica", &steps);
@@ -133,5 +132,23 @@ fn a_read_that_misses_a_write_of_its_own_request_is_stale() {
         assert_eq!(required["stale_reads"], required["operations"]["rejected"], "{steps:?}");
         assert!(run("replica", &steps[..2])["stale_reads"].as_u64() > Some(30), "{steps:?}");
         assert_eq!(run("primary", &steps)["stale_reads"], 0, "{steps:?}");
+    }
+}
+
+#[test]
+fn statements_pass_through_another_service_and_a_read_through_cache() {
+    let steps = [
+        "INSERT INTO comments VALUES (:id, ?)",
+        "SELECT body FROM comments WHERE id = :id + 0",
+        "REQUIRE ROW",
+    ];
+    for middle in [json!({"service": {}}), json!({"cache": {}})] {
+        let (mut parts, _) = site(json!({}));
+        parts["middle"] = middle.clone();
+        let wires = json!([["people", "app"], ["app", "middle"], ["middle", "db"]]);
+        let run = report(posts(&steps), (parts, wires), json!([]));
+        let operations = &run["operations"];
+        assert!(operations["ok"].as_u64() > Some(200) && operations["failed"] == 0, "{middle}: {operations}");
+        assert!(run["parts"]["db"]["handled"].as_u64() > Some(400), "{middle}: {}", run["parts"]);
     }
 }
