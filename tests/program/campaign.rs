@@ -302,3 +302,21 @@ fn a_test_that_begins_before_an_edit_arrives_judges_the_edited_design() {
     settle(&mut play, &mut results);
     assert!(play.standing.verdict.is_none() && play.standing.goals.iter().any(|goal| !goal.is_met));
 }
+
+#[test]
+fn a_level_is_explained_by_the_part_that_its_story_is_about() {
+    let scratch = Scratch::new("level-causes");
+    for level in ["the-slow-page", "out-of-memory"] {
+        let file = scratch.file("run.json", out(&faultline(&["campaign", "show", level, "--scenario"])));
+        let cause = &json_of(&["run", &file, "--json"])["clusters"][0]["explanations"][0]["causes"][0];
+        let is_database = cause["nodes"][0].as_str().unwrap().starts_with("db-mysql");
+        assert!(is_database && cause["share"].as_f64() > Some(0.8), "{level}: {cause}");
+    }
+}
+
+#[test]
+fn a_stored_submission_with_levels_keeps_its_grade() {
+    let [submission, plan] = ["plan-submission-with-levels", "plan-with-levels"].map(level);
+    let sheet = out(&faultline(&["grade", &submission, "--plan", &plan]));
+    assert!(sheet.contains("2 of 2"), "{sheet}");
+}
