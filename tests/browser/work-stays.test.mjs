@@ -247,3 +247,12 @@ test("stored incidents, outages, typed text, other versions and counts of exerci
   await page.locator(".other-versions pre", { hasText: "from the second tab" }).waitFor();
   opened.assertNoProblems();
 });
+
+test("stored wins of levels still count, and the next level begins with their design", async () => {
+  const opened = await open("#/campaign", await sample("browser-storage-with-levels.json"));
+  const { page } = opened;
+  await page.locator(".levels > li").nth(1).getByRole("img", { name: "2 of 3 stars" }).waitFor();
+  await page.getByRole("link", { name: /^Play level 3/ }).click();
+  await button(page, "Start over").waitFor();
+  opened.assertNoProblems();
+});

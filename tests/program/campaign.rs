@@ -274,6 +274,7 @@ fn homework_is_graded_by_running_the_students_design_again() {
     ] {
         let sheet = points(&designs);
         assert!(sheet.contains(said), "{sheet}");
+        assert_eq!(sheet.contains("does not win"), said != "2 of 2", "{sheet}");
     }
 }
 

@@ -6,6 +6,9 @@ use crate::stage::Stage;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
+/// Pairs of a name and a value.
+type Settings = BTreeSet<(String, String)>;
+
 /// A sample solution, applied to a reference design.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Alternative {
@@ -21,17 +24,19 @@ pub fn alternative(stage: &Stage, start: &Value, won: &Value) -> Alternative {
     let distance =
         |chain: &usize| settings(stage, &stage.reference(*chain)).symmetric_difference(&start).count();
     let chain = (0..CHAINS).min_by_key(distance).unwrap_or(0);
-    let changed = BTreeSet::from_iter(won.difference(&start).map(|(name, _)| name));
     let reference = settings(stage, &stage.reference(chain));
-    // A setting counts twice if the player gave it the same value, and once for another value.
-    let in_common = |solution: &usize| {
-        let solved = settings(stage, &stage.solved(chain, *solution));
-        let points = |own: &(String, String)| {
-            if won.contains(own) { 2 } else { usize::from(changed.contains(&own.0)) }
-        };
-        let points = Vec::from_iter(solved.difference(&reference).map(points));
-        1_000 * points.iter().sum::<usize>() / points.len().max(1)
+    let solved = Vec::from_iter(
+        (0..stage.level().solutions.len()).map(|own| settings(stage, &stage.solved(chain, own))),
+    );
+    let differences = solved.iter().flat_map(|own| own.symmetric_difference(&reference));
+    let names = BTreeSet::from_iter(differences.map(|(name, _)| name));
+    // A setting counts twice if both have the same value, and once if both have changed it.
+    let points = |solved: &Settings, name: &str| {
+        let [solved, won, start, reference] = [solved, &won, &start, &reference].map(|all| values(all, name));
+        if solved == won { 2 } else { usize::from(solved != reference && won != start) }
     };
+    let in_common =
+        |solution: &usize| names.iter().map(|name| points(&solved[*solution], name)).sum::<usize>();
     // In a tie, the player has more likely found the first solution, to which the hints lead.
     let solution = (0..stage.level().solutions.len()).rev().min_by_key(in_common).unwrap_or(0);
     Alternative { solution, design: stage.solved(chain, solution) }
@@ -39,7 +44,7 @@ pub fn alternative(stage: &Stage, start: &Value, won: &Value) -> Alternative {
 
 /// Returns a design's kinds of parts, and all their top-level settings with their values, including the defaults.
 /// Each word of its tables counts as a setting.
-fn settings(stage: &Stage, design: &Value) -> BTreeSet<(String, String)> {
+fn settings(stage: &Stage, design: &Value) -> Settings {
     let mut whole =
         stage.scenario(design).map(|own| json!(own.clusters[0])["design"].take()).unwrap_or_default();
     let mut all = BTreeSet::new();
@@ -55,4 +60,8 @@ fn settings(stage: &Stage, design: &Value) -> BTreeSet<(String, String)> {
         all.insert((kind.clone(), String::new()));
     }
     all
+}
+
+fn values<'s>(all: &'s Settings, name: &str) -> Vec<&'s String> {
+    all.iter().filter(|(own, _)| own == name).map(|(_, value)| value).collect()
 }

@@ -47,7 +47,7 @@ pub struct GradeOptions {
     files: Vec<PathBuf>,
     /// A lesson or lab of your own, or a folder of them; once for each lesson and version. The program's own
     /// need not be named.
-    #[arg(long, value_name = "FILE.md")]
+    #[arg(long, value_name = "FILE")]
     lesson: Vec<PathBuf>,
     /// Your plan, as a file or a link; once for each version. Without it, a plan's submission is graded by the plan inside it.
     #[arg(long, value_name = "FILE|LINK")]

@@ -28,6 +28,11 @@ pub(super) fn add(sheet: &mut Sheet, name: &str, design: Option<&String>, catalo
         sheet.add_notes([Note::english(format!(
             "{id} is undecided, and has earned nothing; look at the design yourself"
         ))]);
+    } else if judged.is_some() && verdict != Some(Verdict::Kept) {
+        // The page submits only designs that have won.
+        sheet.add_notes([Note::english(format!(
+            "the design for {id} does not win; has the level changed since it was played?"
+        ))]);
     }
     let said = |judged: &Result<(Standing, _), Refusal>| match judged {
         Ok((standing, _)) => {

@@ -100,7 +100,11 @@ fn notes(submission: &Submission, plan: &Plan) -> impl Iterator<Item = Note> {
     let names = submission.other_names.iter().take(NAMES_MAX);
     let names = names
         .map(|name| Note::AlsoAnsweredAs { student: format!("{:.STUDENT_CHARS_MAX$}", printable(name)) });
-    version.into_iter().chain(names)
+    let first = submission
+        .first_saved_as
+        .as_ref()
+        .map(|name| Note::FirstSavedAs { student: format!("{:.STUDENT_CHARS_MAX$}", printable(name)) });
+    version.into_iter().chain(names).chain(first)
 }
 
 /// Lists the graded items of each section. A lesson that the plan repeats belongs to its first section.

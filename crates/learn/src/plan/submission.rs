@@ -46,6 +46,9 @@ pub struct Submission {
     /// The design with which the student won each level of the campaign, as JSON text, keyed by level name.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub levels: BTreeMap<String, String>,
+    /// The name under which this browser first submitted those levels, if it is another.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_saved_as: Option<String>,
 }
 
 /// Returns whether a text looks like a plan submission, even a damaged one.
@@ -67,6 +70,7 @@ impl Submission {
             lessons: BTreeMap::new(),
             labs: BTreeMap::new(),
             levels: BTreeMap::new(),
+            first_saved_as: None,
         }
     }
 

@@ -41,7 +41,7 @@ impl App {
         html! {
             <>
                 if let Some((Task::Level, name)) = self.location.task() {
-                    { later!(campaign, LevelPanel { name: name.to_string().into(), running: self.edits.running.clone(), send: self.send.clone() }) }
+                    { later!(campaign, LevelPanel { name: name.to_string().into(), is_over: run.moment.is_finished, running: self.edits.running.clone(), send: self.send.clone() }) }
                 }
                 { draw(Questions {
                     layout: run.layout.clone(), hues: run.hues.clone(), figures: run.clusters.iter().map(|cluster| cluster.figures.clone()).collect(),

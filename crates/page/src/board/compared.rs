@@ -136,6 +136,7 @@ impl Baseline {
             before = number::milliseconds(self.p99_ms),
             after = number::milliseconds(after_ms)
         )];
+        parts.retain(|_| !after_ms.is_nan());
         // Lost writes come first: a fix for them may reject more requests.
         if now.lost_acknowledged_writes + self.lost > 0 {
             let (before, after) = (number::count(self.lost), number::count(now.lost_acknowledged_writes));

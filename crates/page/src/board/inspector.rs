@@ -250,8 +250,9 @@ impl Editor {
             text: drawing.regions_of(key),
             done: self.act.reform(move |typed| Act::SetRegions(part.clone(), typed)),
         };
+        let regions = Vec::from_iter(drawing.regions().into_iter().map(|(name, _)| name)).join(", ");
         html! { <><label class="board-field"><span>{ text!("board.regions") }</span>{ name_field(format!("regions-{key}"), field) }</label>
-        if drawing.regions().len() > 1 { <p class="hint">{ text!("board.regions-far") }</p> }</> }
+        if drawing.regions().len() > 1 { <p class="hint">{ text!("board.regions-names", regions) }{ " " }{ text!("board.regions-far") }</p> }</> }
     }
 
     fn settings(&self, props: &BoardEditor, key: &str, kind: Kind) -> Html {

@@ -51,6 +51,8 @@ impl View for CampaignMap {
 pub struct LevelPanel {
     pub name: AttrValue,
     pub running: Shared<Running>,
+    /// Whether the run that is shown has ended.
+    pub is_over: bool,
     pub send: Callback<Message>,
 }
 
@@ -62,6 +64,8 @@ impl View for LevelPanel {
 
 pub struct Opened {
     stage: Stage,
+    /// The level's number in the site's list.
+    number: usize,
     /// The entry after the level's own in the site's index.
     next: Option<Entry>,
     /// The title of the level's lesson.
@@ -110,7 +114,7 @@ impl Opened {
         let lessons = index("static/lessons").await.unwrap_or_default();
         let lesson = lessons.iter().find(|entry| entry.name() == stage.level().lesson).map(Entry::heading);
         let lesson = lesson.unwrap_or(&stage.level().lesson).to_string();
-        Ok(Opened { stage, next: listed.get(place + 1).cloned(), lesson })
+        Ok(Opened { stage, number: place + 1, next: listed.get(place + 1).cloned(), lesson })
     }
 
     /// Returns the player's own design as this level begins, if they have won the level before and it can run here.

@@ -7,11 +7,13 @@ use crate::app::{Message, Popup};
 use crate::board::in_board_words;
 use crate::icon::icon;
 use crate::judging::{Working, mark};
+use crate::plan::BackToPlan;
 use crate::playground::Question;
 use faultline_campaign::attempt::{EarlierGoal, Refusal, search_goal};
 use faultline_campaign::level::{BUDGET, LevelKind};
 use faultline_judge::Verdict;
 use faultline_judge::goal::{Goal, Judged};
+use faultline_learn::plan::Work;
 use faultline_quantity::Unit;
 use faultline_session::link::ShareLink;
 use faultline_texts::text;
@@ -34,7 +36,7 @@ impl Panel {
                         <a href="#/campaign">{ text!("campaign.all") }</a><span>{ kind }</span>
                         if stars > 0 { { stars_view(stars) } }
                     </p>
-                    <h2 id="level-title">{ text!("campaign.heading", number = stage.index() + 1, title = level.title) }</h2>
+                    <h2 id="level-title">{ text!("campaign.heading", number = self.opened.number, title = level.title) }</h2>
                     if standing.is_won() { { self.win(act) } } else { <p class="brief">{ level.brief.clone() }</p> }
                     <ul class="level-goals" aria-label={text!("campaign.goals")}>
                         { for goals.iter().enumerate().map(|(place, own)| goal(own, standing.goals.get(place))) }
@@ -58,7 +60,8 @@ impl Panel {
         let plan = self.play.attempt.iter().flatten().find_map(|attempt| goal.request_in(&attempt.runs()[0]));
         let trace = |question, example| {
             let popup = plan.map_or(Popup::Trace(0, question), |plan| Popup::NamedRequest(example, plan));
-            Some((text!("campaign.show-request"), popup))
+            // The goal is about the whole run, whose first requests can be fine.
+            props.is_over.then_some((text!("campaign.show-request"), popup))
         };
         let link = match (goal.promise, goal.unit) {
             _ if goal.name == BUDGET => Some((text!("cluster.bill"), Popup::Bill(0))),
@@ -133,7 +136,7 @@ impl Panel {
             None => "",
         };
         let refusal = self.play.attempt.as_ref().and_then(|attempt| match attempt.as_ref().err()? {
-            Refusal::Unusable(error) => Some(in_board_words(&error.to_string(), &props.running.text)),
+            Refusal::Unusable(error) => Some(in_board_words(&in_design(error), &props.running.text)),
             Refusal::Said(sentence) => Some(sentence.clone()),
         });
         html! {
@@ -171,6 +174,7 @@ impl Panel {
             <>
                 <p class="level-won" role="status"><b>{ text!("challenge.is-won") }</b>{ stars_view(standing.stars) }</p>
                 <p>{ level.idea.clone() }</p>
+                <BackToPlan work={Work::Level(level.name.clone())} />
                 if let Some(next) = &self.opened.next {
                     <a class="button primary" href={map::address(next)}>{ text!("campaign.next", title = next.title) }</a>
                 } else {
@@ -205,6 +209,12 @@ impl Panel {
             </div>
         }
     }
+}
+
+/// Words an error with the path that its field has in the shown scenario.
+fn in_design(error: &faultline_scenario::ScenarioError) -> String {
+    let error = error.to_string();
+    if error.starts_with("parts.") { format!("clusters[0].design.{error}") } else { error }
 }
 
 fn goal(goal: &Goal, judged: Option<&Judged>) -> Html {

@@ -65,7 +65,11 @@ impl TracePanel {
             return (cause.example_kind(), false);
         }
         if let Some((example, _)) = self.named {
-            return (example, false);
+            // A request that is rejected after a stale read has not failed.
+            let figures = &self.now.figures;
+            let is_stale =
+                example == Example::Failed && figures.unanswered_as_told == 0 && figures.stale_reads > 0;
+            return (if is_stale { Example::OldRead } else { example }, false);
         }
         let fits = |(example, _): &(Example, bool)| match self.question {
             Question::Answers => *example == Example::Failed,

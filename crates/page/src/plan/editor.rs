@@ -205,6 +205,9 @@ impl Editing<'_> {
         ]);
         let tick = |work: &Work| {
             let (ticked, title) = (work.clone(), self.catalogue.title(work));
+            let level = levels.iter().position(|entry| *work == Work::Level(entry.name().to_string()));
+            let title = level
+                .map_or(title.clone(), |place| format!("{}. {title}: {}", place + 1, levels[place].about));
             let is_exercise = matches!(work, Work::Exercises { .. });
             html! {
                 <label class={classes!("editor-tick", is_exercise.then_some("of-lesson"))}>

@@ -20,7 +20,7 @@ pub use editor::Editor;
 pub use open::OpenPlan;
 pub use overview::PlansPage;
 pub use progress::{PlanProgress, report_progress, report_to_frame};
-pub use submit::ToSubmission;
+pub use submit::{BackToPlan, ToSubmission};
 
 use crate::storage;
 use crate::storage::keys::FOLLOWING;

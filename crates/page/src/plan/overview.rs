@@ -88,11 +88,12 @@ pub fn Overview(Props { open }: &Props) -> Html {
         render_around(outline::plan_section(&section.heading, minutes, rows))
     };
     let has_exercises = !plan.exercises(0).is_empty();
+    let has_own_numbers = !plan.lessons().is_empty() || !plan.exercises(0).is_empty();
     html! {
         <main class="gallery learn plan">
             <Head title={plan.title.clone()} back={to_plans()}>
                 if !plan.about.is_empty() { <p class="plan-about">{ plan.about.clone() }</p> }
-                if plan.is_homework { <p>{ text!("plan.homework-about") }</p> }
+                if plan.is_homework { <p>{ if has_own_numbers { text!("plan.homework-about") } else { text!("plan.homework-levels") } }</p> }
             </Head>
             <div class="way">
                 <aside class="walked" aria-label={text!("learn.progress")}>

@@ -112,6 +112,7 @@ fn standing(graded: &Graded) -> Html {
             Work::Lesson(_) => text!("plan.missing.lesson", left, parts),
             Work::Exercises { .. } => text!("plan.missing.exercises", left, parts),
             Work::Lab(_) => text!("plan.missing.lab", left, parts),
+            Work::Level(_) => text!("plan.missing.level").to_string(),
             _ => return None,
         };
         Some(
@@ -153,6 +154,18 @@ pub fn ToSubmission(LinkProps { work, otherwise }: &LinkProps) -> Html {
     }
 }
 
+#[derive(Properties, PartialEq)]
+pub struct BackProps {
+    pub work: Work,
+}
+
+/// A link to the plan that the student follows, if some work is part of it.
+#[component]
+pub fn BackToPlan(BackProps { work }: &BackProps) -> Html {
+    let open = use_loaded(followed).flatten().filter(|open| open.plan.items().any(|item| item.work == *work));
+    html! { if let Some(open) = open { <a class="button" href={open.address()}>{ text!("plan.back") }</a> } }
+}
+
 /// Builds and downloads a plan's submission. Returns the lessons for [`Saving::Saved`], or a message for the
 /// user.
 async fn save(open: &OpenPlan, student: &str, id: &str) -> Result<Vec<(String, String)>, String> {
@@ -174,6 +187,12 @@ async fn save(open: &OpenPlan, student: &str, id: &str) -> Result<Vec<(String, S
     let won =
         |name: &str| Some((name.to_string(), crate::campaign::progress::winning_design(name)?.to_string()));
     submission.levels.extend(plan.levels().into_iter().filter_map(won));
+    if !submission.levels.is_empty() {
+        let before = PlanProgress::of(plan);
+        let first = before.first_saved_as.clone().unwrap_or_else(|| student.to_string());
+        submission.first_saved_as = Some(first.clone()).filter(|first| first != student);
+        PlanProgress { first_saved_as: Some(first), ..before.clone() }.keep(&before, plan);
+    }
     let mut with_misses = Vec::new();
     for (name, lesson) in open.lessons().await? {
         let mut progress = Progress::in_lesson(&name, &lesson);

@@ -3,6 +3,7 @@
 
 use super::folders::files_in;
 use crate::{opening, site};
+use faultline_campaign::level::{Level, is_level};
 use faultline_file_kind::{Kind, Other, recognise};
 use faultline_learn::files::IMAGE_ENDINGS;
 use faultline_learn::grades::sheet::Sheet;
@@ -46,6 +47,7 @@ pub(super) enum InboxFile {
     HandIn(String),
     Lesson(String),
     Lab(String),
+    Level(String),
     Plan(String),
     Scenario(String),
     Image(Vec<u8>),
@@ -113,6 +115,10 @@ async fn read(path: &str, file: Option<File>) -> InboxFile {
         },
         Kind::Lesson => InboxFile::Lesson(opened.text),
         _ if is_hand_in(&opened.text) => InboxFile::HandIn(opened.text),
+        _ if is_level(&opened.text) => match Level::parse(&opened.text) {
+            Ok(_) => InboxFile::Level(opened.text),
+            Err(why) => InboxFile::Other(format!("{path}: {why}")),
+        },
         Kind::Plan => match Plan::parse(&opened.text) {
             Ok(_) => InboxFile::Plan(opened.text),
             Err(why) => {
@@ -136,6 +142,7 @@ impl InboxFile {
             InboxFile::HandIn(text)
             | InboxFile::Lesson(text)
             | InboxFile::Lab(text)
+            | InboxFile::Level(text)
             | InboxFile::Plan(text)
             | InboxFile::Scenario(text)
             | InboxFile::Other(text) => text.len(),
@@ -192,7 +199,11 @@ impl Inbox {
         self.round += 1;
         if matches!(
             given,
-            InboxFile::Lesson(_) | InboxFile::Lab(_) | InboxFile::Plan(_) | InboxFile::Scenario(_)
+            InboxFile::Lesson(_)
+                | InboxFile::Lab(_)
+                | InboxFile::Level(_)
+                | InboxFile::Plan(_)
+                | InboxFile::Scenario(_)
         ) {
             self.sheets.clear();
         }

@@ -23,7 +23,7 @@ pub struct Materials {
     pub lessons: Vec<Source>,
     pub plans: Vec<Source>,
     pub labs: Vec<Source>,
-    /// The site's levels of the campaign, if a plan has one.
+    /// The teacher's levels of the campaign, and then the site's if a plan has one.
     pub levels: Vec<Source>,
     /// The title of each plan among the files or inside a submission, by name.
     plan_titles: BTreeMap<String, String>,
@@ -42,6 +42,7 @@ impl Materials {
     pub async fn of_inbox() -> Materials {
         let (mut given, mut plans, mut named) = (Vec::new(), Vec::new(), BTreeSet::new());
         let (mut submitted, mut own, mut labs) = (Vec::new(), Vec::new(), Vec::new());
+        let mut levels = Vec::new();
         INBOX.with_borrow_mut(|inbox| {
             inbox.remove_overrides();
             for (path, file) in &inbox.files {
@@ -50,6 +51,10 @@ impl Materials {
                     InboxFile::Lab(text) => {
                         let (file, name, text) = (path.clone(), name_of(split(path).1), text.clone());
                         labs.push(Source { file, name, text, is_given: true, ..Source::default() });
+                    }
+                    InboxFile::Level(text) => {
+                        let (file, name, text) = (path.clone(), name_of(split(path).1), text.clone());
+                        levels.push(Source { file, name, text, is_given: true, ..Source::default() });
                     }
                     InboxFile::Plan(text) => {
                         own.extend(Plan::parse(text));
@@ -69,7 +74,6 @@ impl Materials {
             let text = site::read(&file).await;
             labs.extend(text.map(|text| Source { file, name: name.to_string(), text, ..Source::default() }));
         }
-        let mut levels = Vec::new();
         if submitted.iter().chain(&own).any(|plan| !plan.levels().is_empty()) {
             for entry in crate::learn::read_index("static/campaign").await.unwrap_or_default() {
                 let (name, file) =
