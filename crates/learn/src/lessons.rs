@@ -93,6 +93,8 @@ const EARLIER: &[(&str, &[&str])] = &[
     ("sagas", &["24d29448601824ee"]),
     ("synchronising-clocks", &["335abc3238788726"]),
     ("vector-clocks-and-counters", &["773c8f32182f92be"]),
+    ("managed-or-self-hosted", &["13e83d26805a6f6f"]),
+    ("erasing-data", &["5c5e5e57dd2c7fed"]),
 ];
 
 /// Looks up a bundled lesson by name.

@@ -129,7 +129,7 @@ impl Editor {
         html! {
             <div class="section-head">
                 { name_field(format!("name-{key}"), name) }
-                <span>{ kind.title() }</span>
+                if faultline_texts::name(&drawing.name(key)) != kind.title() { <span>{ kind.title() }</span> }
                 { self.closes() }
             </div>
         }

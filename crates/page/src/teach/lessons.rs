@@ -67,10 +67,10 @@ impl Teach {
                         <ul class="reviews">{ for self.materials.plans.iter().map(|plan| self.given_plan(plan, inbox)) }</ul>
                     </section>
                 }
-                if self.materials.labs.iter().any(|lab| lab.is_given) {
+                if self.materials.labs.iter().chain(&self.materials.levels).any(|lab| lab.is_given) {
                     <section>
                         <h2>{ text!("teach.own-labs") }</h2>
-                        <ul class="reviews">{ for self.materials.labs.iter().filter(|lab| lab.is_given).map(|lab| self.given_lab(lab)) }</ul>
+                        <ul class="reviews">{ for self.materials.labs.iter().chain(&self.materials.levels).filter(|lab| lab.is_given).map(|lab| self.given_lab(lab)) }</ul>
                     </section>
                 }
                 if !given.is_empty() {
