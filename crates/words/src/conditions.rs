@@ -6,6 +6,7 @@
 use crate::answers::{last_second, percent};
 use crate::frame::{Condition, PartFrame, WireFrame};
 use faultline_cluster::causes::Effect;
+use faultline_cluster::causes::InjectedFault;
 use faultline_cluster::run::ClusterRun;
 use faultline_cluster::trouble::{RootCause, Trouble};
 use faultline_describe::activity::Activity;
@@ -15,10 +16,12 @@ use faultline_measure::load::FULL;
 use faultline_measure::written::whole;
 use faultline_quantity::Unit;
 use faultline_scenario::design::Wire;
+use faultline_scenario::fault::FaultSpec;
 use faultline_scenario::kind::Kind;
 use faultline_scenario::meaning::Meaning;
 use faultline_scenario::names::NodeRole;
 use faultline_texts::text;
+use std::rc::Rc;
 
 /// A part's queue is shown only if it has at least `QUEUE_MIN` requests, and at least as many as arrive in
 /// `QUEUE_SECONDS_MIN` seconds.
@@ -118,6 +121,9 @@ impl<'a> Conditions<'a> {
                 ),
             ) => Condition::Full,
             (_, Some(Trouble::TooSlow)) => Condition::Stalled,
+            (_, Some(Trouble::Slow)) if run.injected_faults().iter().any(is_slow_release) => {
+                Condition::Stalled
+            }
             // The node's fault is over, but requests still fail because of it.
             (_, Some(_)) => Condition::Recovering,
             _ if f64::from(run.loads()[node.index()]) >= FULL => Condition::Full,
@@ -409,3 +415,8 @@ pub fn busy(load: f32) -> String {
 
 /// The utilization below which [`busy`] no longer gives a percentage.
 const HARDLY_BUSY: f32 = 0.025;
+
+fn is_slow_release(fault: &Rc<InjectedFault>) -> bool {
+    fault.ended.is_none()
+        && matches!(&fault.spec, FaultSpec::Deploy { version, .. } if version.slowdown > 1.0)
+}
