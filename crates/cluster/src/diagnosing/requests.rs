@@ -322,10 +322,11 @@ impl Diagnosis<'_> {
     /// full pool.
     fn explain_queueing(&self, node: NodeId, window: Window, visited: &mut Vec<NodeId>) -> Option<Finding> {
         if let Some(since) = self.history.saturated_since(node, window) {
-            // Bursts queue for the cores of a busy node too, while its requests wait far longer for a connection.
-            let lacks_connections =
-                matches!(self.history.obstacle(node, window), Some((Obstacle::PoolExhausted, _)));
-            let behind = lacks_connections.then(|| self.search_callees(node, window, visited)).flatten();
+            // Bursts queue for the cores of a busy node too, while most of its requests wait for a full callee.
+            let queued = self.view.world.body(node).machine().queue_len();
+            let mostly_waits =
+                self.view.node(node).gauges().in_flight.is_some_and(|count| count > 2 * queued);
+            let behind = mostly_waits.then(|| self.search_callees(node, window, visited)).flatten();
             let behind = behind
                 .filter(|found| found.root.trouble.is_of_load() && !self.is_optional_cache(found.root.node));
             return behind.or_else(|| Some(self.overload(node, Trouble::Full, since, window)));
