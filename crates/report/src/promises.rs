@@ -87,12 +87,7 @@ enum Misfit {
 /// Returns why a guarantee does not apply to a design, or `None` if it applies.
 pub fn misfit(promise: Promise, design: &Design, workload: &WorkloadSection) -> Option<&'static str> {
     let only_writes = workload.reads == 0.0 && workload.requests.is_empty() && workload.probes.is_none();
-    let is_query = |step: &String| {
-        let word = step.split_whitespace().next().unwrap_or_default();
-        ["select", "require"].iter().any(|own| word.eq_ignore_ascii_case(own))
-    };
-    let only_queries = workload.requests.values().all(|request| request.steps.iter().all(is_query));
-    let only_reads = if workload.requests.is_empty() { workload.reads == 1.0 } else { only_queries };
+    let only_reads = workload.reads == 1.0 && workload.requests.is_empty();
     let (Misfit::NoTraffic(why) | Misfit::CoversNothing(why) | Misfit::NoChecker(why)) =
         misfit_under(promise, design, workload, (only_reads, only_writes))?;
     Some(why)

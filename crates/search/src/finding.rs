@@ -242,6 +242,15 @@ impl Closest {
 
 /// Returns a warning if zero binlog delay makes asynchronous replication look safer than it is.
 pub(super) fn doubt(setup: &SearchSetup) -> Option<String> {
+    let is_query = |step: &String| {
+        let word = step.split_whitespace().next().unwrap_or_default();
+        ["select", "require"].iter().any(|own| word.eq_ignore_ascii_case(own))
+    };
+    let requests = &setup.scenario.workload.requests;
+    let only_queries = !requests.is_empty() && requests.values().all(|own| own.steps.iter().all(is_query));
+    if only_queries && setup.promise == Promise::NoAcknowledgedWriteLost {
+        return Some(text!("search.doubt-queries").to_string());
+    }
     let is_flattered = setup.design.databases().any(|(_, sql)| {
         sql.replicas > 0
             && sql.binlog_send_ms == 0.0

@@ -31,7 +31,6 @@ pub struct PlanProgress {
     /// Every student name that has been used for this homework plan.
     pub names: BTreeSet<String>,
     /// The name under which won levels were first submitted.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub first_saved_as: Option<String>,
     /// The responses to exercises, keyed by [`Draw::path`](faultline_learn::practice::Draw::path) so that
     /// answers under other names are kept too.

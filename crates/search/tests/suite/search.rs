@@ -313,24 +313,23 @@ fn transactions_are_mended_by_two_phases_by_locks_and_by_the_isolation_level() {
 }
 
 #[test]
-fn a_design_whose_users_only_query_is_not_searched_for_lost_writes() {
+fn a_search_for_lost_writes_says_if_the_users_only_query() {
     let mut scenario = faultline_test_runs::scenario(&serde_json::json!({
         "version": 1, "name": "queries", "title": "Queries",
-        "workload": {"keys": 1, "requests": {"look": {"steps": ["select a from t where id = ?"]}}},
+        "workload": {"rate_per_s": 10, "keys": 1, "requests": {"look": {"steps": ["select a from t where id = ?"]}}},
         "clusters": [{"design": {
             "parts": {"people": {"users": {}}, "db": {"database": {"tables": "CREATE TABLE t (id INT PRIMARY KEY, a INT);"}}},
             "wires": [["people", "db"]],
         }}],
     }));
-    let setup = |scenario: &faultline_scenario::Scenario| {
-        SearchSetup::new(&SearchRequest::new(
-            scenario.clone(),
-            0,
-            Promise::NoAcknowledgedWriteLost,
-            FaultModel::default(),
-        ))
+    let caveat = |scenario: &faultline_scenario::Scenario| {
+        let request =
+            SearchRequest::new(scenario.clone(), 0, Promise::NoAcknowledgedWriteLost, FaultModel::default());
+        find(SearchRequest { schedules: 1, pass: faultline_search::Pass::Skipped, ..request })
+            .unwrap()
+            .caveat()
     };
-    assert!(setup(&scenario).is_err_and(|error| error.to_string().contains("its users write nothing")));
+    assert!(caveat(&scenario).contains("write nothing"));
     scenario.workload.requests.get_mut("look").unwrap().steps.push("UPDATE t SET a = 1 WHERE id = ?".into());
-    assert!(setup(&scenario).is_ok());
+    assert!(!caveat(&scenario).contains("write nothing"));
 }
