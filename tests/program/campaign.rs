@@ -321,3 +321,16 @@ fn a_stored_submission_with_levels_keeps_its_grade() {
     let sheet = out(&faultline(&["grade", &submission, "--plan", &plan]));
     assert!(sheet.contains("2 of 2"), "{sheet}");
 }
+
+#[test]
+fn a_goal_counts_the_requests_that_still_wait_when_the_run_ends() {
+    let (scratch, stage) = (Scratch::new("waiting-requests"), bundled::stage(LEVELS[0].0).unwrap());
+    let file = scratch.file("start.json", json!(stage.scenario(&stage.reference(0)).unwrap()).to_string());
+    let tried: Value =
+        serde_json::from_slice(&faultline(&["campaign", "try", LEVELS[0].0, &file, "--json"]).stdout)
+            .unwrap();
+    let opened = tried["goals"][1]["runs"][0]["number"].as_f64().unwrap();
+    // All but one request in fifty open a video, so the headline is nearly the same share.
+    let answered = json_of(&["run", &file, "--json"])["clusters"][0]["answered_share"].as_f64().unwrap();
+    assert!((opened - answered).abs() < 0.02, "{opened}, {answered}");
+}

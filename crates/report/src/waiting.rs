@@ -6,6 +6,7 @@
 
 use crate::coverage::Unjudged;
 use crate::promises::{PromiseStatus, undecided};
+use crate::requests::{RequestReport, requests};
 use crate::run_report::{Latencies, Operations};
 use crate::verdict::Verdict;
 use faultline_cluster::run::ClusterRun;
@@ -15,12 +16,15 @@ use faultline_scenario::schema::WorkloadSection;
 use faultline_texts::text;
 use serde::Serialize;
 use serde_json::Value;
+use std::collections::BTreeMap;
 
 /// The figures of a run once its waiting requests have ended.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct DrainedReport {
     operations: Operations,
     latency_ms: Latencies,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    requests: BTreeMap<String, RequestReport>,
 }
 
 impl DrainedReport {
@@ -30,11 +34,12 @@ impl DrainedReport {
         Some(DrainedReport {
             operations: Operations::of(drained),
             latency_ms: Latencies::of(drained, workload),
+            requests: requests(drained, workload),
         })
     }
 }
 
-/// Replaces the operations and latencies in a cluster's JSON report by those that include the waiting requests.
+/// Replaces the operations, latencies and named requests in a cluster's JSON report by those that include the waiting requests.
 pub fn count_waiting_requests(cluster: &mut Value) {
     let drained = cluster.as_object_mut().and_then(|cluster| cluster.remove("drained"));
     if let Some(Value::Object(figures)) = drained {
