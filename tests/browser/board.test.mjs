@@ -110,7 +110,7 @@ test("a change says what it did, and is taken back and done again", async () => 
   await opened.page.getByText(/^It answers/).waitFor();
   await part(opened, "Database").click();
   await side(opened).getByRole("button", { name: "More", exact: true }).click();
-  await opened.page.getByText(/^Database has a replica, but only a person can make it the primary \(see Configuration service\): 99 of 100 answers within .* → .* since the start, \+ \$[\d,.]+ a month$/).waitFor();
+  await opened.page.getByText(/^Database has a replica, but only a person can make it the primary \(see Configuration service\): 99 of 100 answers within .* → .*, \+ \$[\d,.]+ a month$/).waitFor();
   await button(opened, "Undo this").click();
   await showsCount(opened.page, 0);
   await opened.page.keyboard.press("Control+Shift+Z");

@@ -112,7 +112,9 @@ impl TraceQuestion {
     fn choose(self, session: &Session, cluster: usize, moment: SimTime) -> Option<Request> {
         let has_both = self.plan.is_none()
             && matches!(self.example, Example::Typical | Example::Slow | Example::Healthy);
-        WINDOWS.into_iter().find_map(|window| {
+        // The latest answers of an overloaded design can all be fast ones.
+        let is_of_whole_run = self.plan.is_some() && self.example == Example::Slow;
+        WINDOWS.into_iter().skip(is_of_whole_run.into()).find_map(|window| {
             let (mut requests, _) =
                 tracing::requests(session, cluster, SimTime(moment.0.saturating_sub(window.0)), moment);
             requests.retain(|request| self.plan.is_none() || request.plan == self.plan);

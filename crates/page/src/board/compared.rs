@@ -162,10 +162,7 @@ impl Baseline {
     }
 }
 
-/// Returns the larger of the read and write p99 latencies in ms, or NaN if nothing was answered.
+/// Returns the headline's p99 latency in ms, or NaN if nothing was answered.
 fn p99_ms(figures: &Figures) -> f64 {
-    // `max` ignores NaN.
-    let p99 = figures.read_latency_ms_p99.max(figures.write_latency_ms_p99);
-    // Nothing was answered.
-    if p99 > 0.0 { p99 } else { f64::NAN }
+    figures.answers.p99_ms.unwrap_or(f64::NAN)
 }

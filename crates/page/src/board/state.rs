@@ -193,6 +193,7 @@ impl Component for Editor {
             .take_if(|before| all.interventions != old.interventions && before.has_enough_operations());
         let compared = |before: &Baseline| before.compared(&all.one(before.cluster).figures);
         if self.awaited == 0
+            && all.progress.is_none()
             && let Some(toast) = self.before.as_ref().and_then(compared)
         {
             self.before = None;
@@ -368,7 +369,7 @@ impl Editor {
         self.draw(props, from, |drawing| {
             drawing.unwire(from, to);
             let (is_read, from, to) =
-                (is_way_of_events(drawing, from, to), drawing.name(from), drawing.name(to));
+                (is_way_of_events(drawing, from, to), drawing.shown_name(from), drawing.shown_name(to));
             Ok(if is_read {
                 text!(
                     "board.unwired-source",

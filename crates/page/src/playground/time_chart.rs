@@ -10,6 +10,9 @@ use faultline_words::frame::SeriesPoint;
 use std::fmt::Write;
 use yew::prelude::*;
 
+/// So many requests without a single answer count as an outage. Fewer may just be on their way.
+const HANGING_MIN: f32 = 10.0;
+
 /// Maximum number of chart points for a whole run. Each aggregates several buckets, to smooth the line.
 const POINTS: usize = 120;
 /// The chart's width in SVG units. The chart is stretched to fit the timeline.
@@ -76,7 +79,9 @@ impl TimeChart {
                         ended if ended > 0.0 => sum(points, |point| point.goodput + point.rejected) / ended,
                         // Either requests are hanging, or there is no traffic.
                         _ => {
-                            if sum(points, |point| point.throughput) / points.len() as f32 >= 50.0 {
+                            if sum(points, |point| point.throughput) * self.data.bucket_ns as f32 / 1e9
+                                >= HANGING_MIN
+                            {
                                 0.0
                             } else {
                                 f32::NAN

@@ -207,6 +207,9 @@ pub fn explain(
                 heading: faults::heading(&all_names, timed),
                 severity: match own.first().map(|cause| cause.effect) {
                     None if is_pending => Severity::Plain,
+                    None if faults.is_some_and(|faults| why_failed(run, faults).is_some()) => {
+                        Severity::Warning
+                    }
                     None => Severity::Good,
                     Some(Effect::LostWrites | Effect::WrongData) => Severity::Violation,
                     Some(_) => Severity::Warning,
@@ -229,10 +232,13 @@ fn old_names_shown(run: &ClusterRun, faults: &[Rc<InjectedFault>]) -> Option<Str
     (ms > 0.0).then(|| crate::answers::milliseconds(ms))
 }
 
-/// Says why a restore or a statement among some faults has failed.
+/// Says why an operation or a statement among some faults has failed.
 fn why_failed(run: &ClusterRun, faults: &[Rc<InjectedFault>]) -> Option<String> {
-    let meant =
-        || faults.iter().filter(|own| matches!(own.spec, FaultSpec::Restore { .. } | FaultSpec::Sql { .. }));
+    let meant = || {
+        faults
+            .iter()
+            .filter(|own| own.spec.operation().is_some() || matches!(own.spec, FaultSpec::Sql { .. }))
+    };
     let mut operations = run
         .operations()
         .filter(|own| meant().any(|fault| fault.spec == *own.fault && fault.began <= own.began));
