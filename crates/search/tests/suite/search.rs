@@ -315,7 +315,7 @@ fn transactions_are_mended_by_two_phases_by_locks_and_by_the_isolation_level() {
 #[test]
 fn a_search_for_lost_writes_says_if_the_users_only_query() {
     let mut scenario = faultline_test_runs::scenario(&serde_json::json!({
-        "version": 1, "name": "queries", "title": "Queries",
+        "version": 1, "name": "queries", "title": "Queries", "duration_ms": 5000,
         "workload": {"rate_per_s": 10, "keys": 1, "requests": {"look": {"steps": ["select a from t where id = ?"]}}},
         "clusters": [{"design": {
             "parts": {"people": {"users": {}}, "db": {"database": {"tables": "CREATE TABLE t (id INT PRIMARY KEY, a INT);"}}},
