@@ -240,7 +240,7 @@ impl Closest {
     }
 }
 
-/// Returns a warning if zero binlog delay makes asynchronous replication look safer than it is.
+/// Returns a warning if the scenario makes a design look safer than it is: nobody writes, or replication has no delay.
 pub(super) fn doubt(setup: &SearchSetup) -> Option<String> {
     let is_query = |step: &String| {
         let word = step.split_whitespace().next().unwrap_or_default();

@@ -330,6 +330,7 @@ fn a_search_for_lost_writes_says_if_the_users_only_query() {
             .caveat()
     };
     assert!(caveat(&scenario).contains("write nothing"));
-    scenario.workload.requests.get_mut("look").unwrap().steps.push("UPDATE t SET a = 1 WHERE id = ?".into());
+    scenario.workload.requests.get_mut("look").unwrap().steps =
+        vec!["UPDATE t SET a = 1 WHERE id = ?".into()];
     assert!(!caveat(&scenario).contains("write nothing"));
 }
