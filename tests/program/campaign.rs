@@ -334,3 +334,17 @@ fn a_goal_counts_the_requests_that_still_wait_when_the_run_ends() {
     let answered = json_of(&["run", &file, "--json"])["clusters"][0]["answered_share"].as_f64().unwrap();
     assert!((opened - answered).abs() < 0.02, "{opened}, {answered}");
 }
+
+#[test]
+fn the_runs_of_a_test_begin_once_the_own_goals_are_met() {
+    let stage = bundled::stage("where-is-my-comment").unwrap();
+    let (mut play, mut results) = (Play::new(stage.clone(), stage.reference(0)), Results::default());
+    play.follow(&stage.scenario(&stage.solved(0, 0)).unwrap(), &mut results);
+    while !play.pending().is_empty() {
+        results.execute_all(&play.pending());
+        play.judge(&results);
+    }
+    assert!(play.standing.verdict.is_none(), "only the player asks for a verdict");
+    play.begin(Scope::Win, &results);
+    assert!(play.standing.is_won() && play.pending().is_empty());
+}

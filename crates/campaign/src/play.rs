@@ -3,7 +3,7 @@
 use crate::attempt::{Attempt, Refusal, Scope, Standing, without_board};
 use crate::comparison::{Alternative, alternative};
 use crate::stage::Stage;
-use faultline_judge::work::Results;
+use faultline_judge::work::{Results, Work};
 use faultline_scenario::Scenario;
 use serde_json::{Value, json};
 
@@ -20,6 +20,10 @@ pub struct Play {
     /// `None` until the level's run is shown.
     pub attempt: Option<Result<Attempt, Refusal>>,
     pub standing: Standing,
+    /// The attempt that a test would judge.
+    test: Option<Attempt>,
+    /// The runs that it still needs. They begin as soon as the level's own goals are met.
+    ahead: Vec<Work>,
     /// Another answer, once the design has won.
     pub alternative: Option<Alternative>,
 }
@@ -35,6 +39,8 @@ impl Play {
             scope: Scope::Own,
             attempt: None,
             standing: Standing::default(),
+            test: None,
+            ahead: Vec::new(),
             alternative: None,
         }
     }
@@ -63,18 +69,33 @@ impl Play {
         self.scope > Scope::Own && self.standing.verdict.is_none() && !self.standing.pending.is_empty()
     }
 
+    pub fn meets_own_goals(&self) -> bool {
+        !self.standing.goals.is_empty() && self.standing.goals.iter().all(|goal| goal.is_met)
+    }
+
+    /// Returns the runs and searches to execute.
+    pub fn pending(&self) -> Vec<Work> {
+        [&self.standing.pending[..], &self.ahead].concat()
+    }
+
     pub fn begin(&mut self, scope: Scope, results: &Results) {
-        (self.scope, self.standing, self.alternative) = (scope, Standing::default(), None);
+        (self.scope, self.standing, self.alternative, self.test) = (scope, Standing::default(), None, None);
         self.attempt = Some(Attempt::new(&self.stage, &self.design, scope));
         self.judge(results);
     }
 
     /// Judges what the finished runs can decide.
     pub fn judge(&mut self, results: &Results) {
+        self.ahead.clear();
         let Some(Ok(attempt)) = &self.attempt else { return };
         match attempt.standing(results) {
             Ok(standing) => self.standing = standing,
             Err(error) => self.fail(error.into()),
+        }
+        if self.scope == Scope::Own && self.meets_own_goals() {
+            self.test = self.test.take().or_else(|| Attempt::new(&self.stage, &self.design, Scope::Win).ok());
+            let standing = self.test.as_ref().and_then(|test| test.standing(results).ok());
+            self.ahead = standing.map(|own| own.pending).unwrap_or_default();
         }
         if self.standing.is_won() && self.alternative.is_none() {
             self.alternative = Some(alternative(&self.stage, &self.start, &self.design));
@@ -82,6 +103,6 @@ impl Play {
     }
 
     pub fn fail(&mut self, why: Refusal) {
-        (self.attempt, self.standing) = (Some(Err(why)), Standing::default());
+        (self.attempt, self.standing, self.ahead) = (Some(Err(why)), Standing::default(), Vec::new());
     }
 }

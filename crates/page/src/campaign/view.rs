@@ -44,7 +44,7 @@ impl Panel {
                     </ul>
                     if !standing.is_won() { { self.actions(props, act) } }
                     { self.further(act) }
-                    <Working pending={standing.pending.clone()} on_done={act.reform(Act::Worked)} />
+                    <Working pending={self.play.pending()} on_done={act.reform(Act::Worked)} />
                 </aside>
                 { self.bubble(&goals, props) }
             </>
@@ -130,7 +130,7 @@ impl Panel {
             _ if self.play.has_further_designs => text!("campaign.first-design"),
             Some(Verdict::Undecided) => text!("campaign.undecided"),
             Some(_) => text!("challenge.is-lost"),
-            None if !standing.goals.is_empty() && standing.goals.iter().all(|goal| goal.is_met) => {
+            None if self.play.meets_own_goals() => {
                 text!("campaign.ready")
             }
             None => "",
