@@ -3,9 +3,11 @@
 use crate::command_line::{error, faultline, out};
 
 #[test]
-fn the_docs_say_what_the_files_say() {
-    let printed = out(&faultline(&["systems"]));
-    assert!(printed == include_str!("../../docs/systems.md"), "run `cargo run -- systems > docs/systems.md`");
+fn a_system_is_looked_up_by_a_part_of_its_name() {
+    let printed = out(&faultline(&["systems", "patroni"]));
+    assert!(printed.contains("maximum_lag_on_failover") && !printed.contains("# MySQL"), "{printed}");
+    assert!(out(&faultline(&["systems", "database"])).contains("# MySQL"));
+    assert!(error(&faultline(&["systems", "Kafak 4"])).contains("did you mean `Kafka 4`"));
 }
 
 #[test]
@@ -30,7 +32,7 @@ fn the_docs_name_the_postgresql_on_which_the_interleavings_were_recorded() {
     let version = recording["servers"]["postgresql"].as_str().expect("a version");
     let major = version.split('.').next().expect("a number");
     let source = format!("interleavings of transactions on PostgreSQL {version},");
-    assert!(include_str!("../../docs/systems.md").contains(&source), "{source}");
+    assert!(out(&faultline(&["systems"])).contains(&source), "{source}");
     assert!(include_str!("../../docs/proved.md").contains(&format!("PostgreSQL {major} at seven isolation")));
 }
 

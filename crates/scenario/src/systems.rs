@@ -1,10 +1,10 @@
 //! The real systems that parts model: their defaults, and how Faultline differs from them.
 //!
 //! `static/systems/` has a file for each kind of part. The page shows it beside the part, and
-//! `docs/systems.md` is generated from it.
+//! `faultline systems` prints it.
 //!
-//! **To add a real system, or say how Faultline differs from one.** Edit its entry in `static/systems/`, then
-//! run `cargo run -- systems > docs/systems.md`. Test: `crates/session/tests/suite/systems.rs` picks it up.
+//! **To add a real system, or say how Faultline differs from one.** Edit its entry in `static/systems/`.
+//! Test: `crates/session/tests/suite/systems.rs` picks it up.
 
 use serde::Deserialize;
 use serde_json::{Map, Value};

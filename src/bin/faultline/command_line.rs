@@ -127,6 +127,8 @@ enum Command {
     Schema(scenarios::SchemaOptions),
     /// Prints the real systems that parts are models of: their defaults, what differs here, and what is missing.
     Systems {
+        /// A part of a system's name, such as `patroni`, or a kind of part. By default, all systems.
+        name: Option<String>,
         /// Prints a JSON array in place of text.
         #[arg(long)]
         json: bool,
@@ -568,10 +570,7 @@ pub fn main() -> ExitCode {
         Command::Export(options) => export::export(&options),
         Command::Film(options) => film::film(&options),
         Command::Schema(options) => scenarios::schema(&options),
-        Command::Systems { json: false } => print(&systems::page()).map(|()| ExitCode::SUCCESS),
-        Command::Systems { json: true } => {
-            output::print_json(&systems::entries()).map(|()| ExitCode::SUCCESS)
-        }
+        Command::Systems { name, json } => systems::systems(name.as_deref(), json),
         Command::Anomalies { json } => anomalies::anomalies(json),
         Command::Play(options) => site::play(&options),
         Command::Site(options) => site::write(&options),

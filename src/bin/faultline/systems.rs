@@ -1,6 +1,7 @@
 //! `faultline systems`, and `--defaults-of`.
 
 use super::error::CommandError;
+use super::output;
 use faultline_scenario::Scenario;
 use faultline_scenario::design::draw;
 use faultline_scenario::document::fits;
@@ -10,57 +11,64 @@ use faultline_scenario::systems::{System, bundled};
 use faultline_sweep::path::tree_of;
 use serde_json::{Value, json};
 use std::fmt::Write;
+use std::process::ExitCode;
 
 const HEAD: &str = "\
-# Real systems
+How each kind of part compares with the real systems that it stands for. \"Here\" means the simulator.
 
-This page compares each kind of part with the real systems that it stands for. \"Here\" means the simulator.
-
-| row | says |
-|---|---|
-| modelled | what both do |
-| differs | where the simulator behaves differently |
-| missing | what the real system does, and the simulator does not |
-| defaults | the settings that give a part the real system's defaults |
-
-Faultline's own defaults have short time-outs, so that a run of a minute shows a whole failure. To give a part the defaults of a real
-system, select it on the board and open *Real systems of this kind*, or run `faultline run FILE --defaults-of \"Kafka 4\"`.
-The defaults replace what the part had, also what you wrote yourself; the command line lists it.
-
-`faultline systems` prints this page.
+Faultline's own defaults have short time-outs, so that a run of a minute shows a whole failure. To give a part the
+defaults of a real system, run `faultline run FILE --defaults-of \"Kafka 4\"`. They replace what the part had.
 ";
 
-/// Generates the Markdown of `docs/systems.md`.
-pub fn page() -> String {
-    let mut page = HEAD.to_string();
-    for (kind, system) in bundled() {
-        let _ = write!(page, "\n## {}\n\n| | as a part of the kind `{kind}` |\n|---|---|\n", system.name);
-        let defaults = system.defaults.iter().map(|(path, value)| format!("`{path}`: `{value}`")).collect();
-        let sources = format!("sources, read on {}", system.date);
-        let rows = [
-            ("modelled", &system.modelled),
-            ("differs", &system.differs),
-            ("missing", &system.missing),
-            ("defaults", &defaults),
-            (&sources, &system.sources),
-        ];
-        for (name, lines) in rows.iter().filter(|(_, lines)| !lines.is_empty()) {
-            let _ = writeln!(page, "| {name} | {} |", lines.join("<br>").replace('|', "\\|"));
-        }
+/// Prints all systems, or those whose name or kind contains `name`.
+pub fn systems(name: Option<&str>, json: bool) -> Result<ExitCode, CommandError> {
+    let (all, wanted) = (bundled(), name.unwrap_or_default().to_lowercase());
+    let names = all.iter().map(|(_, system)| system.name.clone()).collect();
+    let is_wanted =
+        |(kind, system): &(&str, System)| *kind == wanted || system.name.to_lowercase().contains(&wanted);
+    let found = Vec::from_iter(all.into_iter().filter(is_wanted));
+    if found.is_empty() {
+        return Err(CommandError::NoSuchSystem {
+            unknown: Box::new(UnknownName::new("system", name.unwrap_or_default(), names)),
+        });
     }
-    page
+    if json {
+        output::print_json(&Vec::from_iter(found.into_iter().map(entry)))?;
+    } else {
+        output::print(
+            &found.iter().fold(HEAD.to_string(), |text, (kind, system)| text + &described(kind, system)),
+        )?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+fn described(kind: &str, system: &System) -> String {
+    let mut text = format!("\n# {}, as a part of the kind {kind}\n", system.name);
+    let defaults = system.defaults.iter().map(|(path, value)| format!("{path}: {value}")).collect();
+    let lists = [
+        ("Both do this", &system.modelled),
+        ("The simulator differs", &system.differs),
+        ("The simulator lacks", &system.missing),
+        ("Its defaults, as settings", &defaults),
+        ("Sources", &system.sources),
+    ];
+    for (title, lines) in lists.iter().filter(|(_, lines)| !lines.is_empty()) {
+        let _ = writeln!(text, "\n{title}:\n- {}", lines.join("\n- "));
+    }
+    text
 }
 
 /// Returns the descriptions of the real systems as JSON, for `--json`.
 pub fn entries() -> Vec<Value> {
-    let entry = |(kind, system): (&str, System)| {
-        let System { name, date, sources, defaults, modelled, differs, missing } = system;
-        json!({
-            "name": name, "kind": kind, "modelled": modelled, "differs": differs, "missing": missing,
-            "defaults": defaults, "sources": sources, "date": date,
-        })
-    };
     bundled().into_iter().map(entry).collect()
+}
+
+fn entry((kind, system): (&str, System)) -> Value {
+    let System { name, date, sources, defaults, modelled, differs, missing } = system;
+    json!({
+        "name": name, "kind": kind, "modelled": modelled, "differs": differs, "missing": missing,
+        "defaults": defaults, "sources": sources, "date": date,
+    })
 }
 
 /// Applies a real system's defaults to every part of that system's kind. The name may omit the version.

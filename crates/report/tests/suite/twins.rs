@@ -299,10 +299,10 @@ fn every_recording_has_a_twin() {
 
 #[test]
 #[ignore = "cargo xtask test --long seeds"]
-fn the_manual_shows_both_sides_as_they_are() {
+fn the_results_show_both_sides_as_they_are() {
     let table = assert_agree(1);
     assert!(
-        include_str!("../../../../docs/proved.md").contains(&table),
-        "docs/proved.md has to have:\n{table}"
+        include_str!("../../../../tests/twins/results.md").contains(&table),
+        "tests/twins/results.md has to have:\n{table}"
     );
 }
