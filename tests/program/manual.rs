@@ -38,12 +38,19 @@ fn every_command_and_example_works() {
     let mut commands = 0;
     for (number, (page, text)) in pages().iter().enumerate() {
         let folder = Scratch::new(&format!("manual-{number}"));
+        let mut printed = String::new();
         for (info, body) in split(text).1 {
+            if info == "text output" {
+                for line in body.lines() {
+                    assert!(printed.contains(line), "{page:?} shows {line:?}, but it prints:\n{printed}");
+                }
+            }
             if let Some((_, name)) = info.split_once(" file=") {
                 assert!(text.matches(name).count() > 1, "{page:?}: no command uses {name}");
                 folder.file(name, &body);
             }
-            for line in body.lines().filter(|line| info.starts_with("sh") && line.starts_with("faultline ")) {
+            let is_command = |line: &&str| line.starts_with("faultline ") || line.contains(" | faultline ");
+            for line in body.lines().filter(|line| info.starts_with("sh") && is_command(line)) {
                 let (command, comment) = line.split_once(" # ").unwrap_or((line, ""));
                 // The parser reports a wrong command or flag before it sees `--help`.
                 let (command, code) = match comment.split_once("exits with ") {
@@ -61,6 +68,7 @@ fn every_command_and_example_works() {
                     out(&output),
                     error(&output)
                 );
+                printed = out(&output);
                 commands += 1;
             }
         }

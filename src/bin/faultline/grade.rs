@@ -45,8 +45,8 @@ pub struct GradeOptions {
     /// Submissions, or folders that are searched for them; `-` is standard input.
     #[arg(required = true, value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// A lesson or lab of your own, or a folder of them; once for each lesson and version. The program's own
-    /// need not be named.
+    /// A lesson, lab or level of your own, or a folder of them; once for each lesson and version. The program's
+    /// own need not be named.
     #[arg(long, value_name = "FILE")]
     lesson: Vec<PathBuf>,
     /// Your plan, as a file or a link; once for each version. Without it, a plan's submission is graded by the plan inside it.

@@ -31,7 +31,8 @@ pub struct ShardOptions {
     /// The requests per second of the runs. By default, a load that a good model carries with ease.
     #[arg(long, value_name = "PER_SECOND")]
     rate: Option<f64>,
-    /// Also prints the statements that make the best model, and the ring's tables and queries.
+    /// Also prints the best model's statements and its queries that ask several shards, and the ring's tables and
+    /// queries.
     #[arg(long)]
     details: bool,
     /// Saves the best designs as a scenario, which the page opens on the board.

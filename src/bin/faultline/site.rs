@@ -51,7 +51,7 @@ pub struct SiteOptions {
     /// Writes only the plain pages again, in a site whose lessons or plans you have changed
     #[arg(long)]
     refresh: bool,
-    /// Adds and lists the lessons, labs and plans in this folder, with their scenarios and images
+    /// Adds and lists the lessons, labs, levels and plans in this folder, with their scenarios and images
     #[arg(long, value_name = "DIR")]
     add: Option<PathBuf>,
     /// The address at which the site will be, for a sitemap, canonical links and link previews

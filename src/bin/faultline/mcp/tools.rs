@@ -1,7 +1,7 @@
 //! The table of MCP tools. Each tool's arguments are a type, whose doc comments are what the assistant reads.
 //!
 //! **To add a tool for assistants.** Add an argument type that implements `Tool` in `src/bin/faultline/mcp`,
-//! a line in `tools.rs` there, and a row in `docs/assistants.md`. Test: `tests/program/assistants.rs`.
+//! a line in `tools.rs` there, and a mention in `docs/assistants.md`. Test: `tests/program/assistants.rs`.
 
 use super::call::{CallContext, Outcome, Refusal};
 use super::{designs, format, harden, interview, runs, search, statements};
