@@ -1,61 +1,82 @@
 //! A sparse map from integer keys to values, whose memory grows with the number of stored values.
 //!
-//! A hundred nodes may each hold a thirtieth of a million keys, spread evenly. As in [`paged`](super::paged),
-//! pages are copy-on-write, but a page allocates space only for the values that it stores.
+//! Two hundred nodes may each hold a few of a million keys, spread evenly. The map is a trie of two levels. As in
+//! [`paged`](super::paged), its pages are copy-on-write, but a page allocates space only for the entries that it stores.
 
 use std::rc::Rc;
 
-/// Number of consecutive keys that one page covers.
-const PAGE_NUMBERS: usize = 128;
-/// The index that marks a key without a value; it is out of range for every page.
+/// Number of entries that one page can hold.
+const PAGE_SLOTS: usize = 128;
+/// The index that marks an empty slot; it is out of range for every page.
 const ABSENT: u8 = u8::MAX;
 
 #[derive(Clone, Debug)]
 struct Page<T> {
-    /// For each key of the page, the index of its value in `values`.
-    indices: [u8; PAGE_NUMBERS],
-    values: Vec<T>,
+    /// For each slot, the index of its entry in `entries`.
+    indices: [u8; PAGE_SLOTS],
+    entries: Vec<T>,
 }
+
+impl<T> Default for Page<T> {
+    fn default() -> Self {
+        Page { indices: [ABSENT; PAGE_SLOTS], entries: Vec::new() }
+    }
+}
+
+impl<T: Default> Page<T> {
+    #[inline]
+    fn get(&self, slot: usize) -> Option<&T> {
+        self.entries.get(usize::from(self.indices[slot % PAGE_SLOTS]))
+    }
+
+    #[inline]
+    fn entry(&mut self, slot: usize) -> &mut T {
+        let index = &mut self.indices[slot % PAGE_SLOTS];
+        if *index == ABSENT {
+            *index = self.entries.len() as u8;
+            self.entries.push(T::default());
+        }
+        &mut self.entries[usize::from(*index)]
+    }
+}
+
+/// A page whose entries are pages of values.
+type Directory<T> = Page<Rc<Page<T>>>;
 
 /// A sparse map from small integers to values, with constant-time access.
 #[derive(Clone, Debug, Default)]
 pub struct Sparse<T> {
-    pages: Vec<Option<Rc<Page<T>>>>,
+    directories: Vec<Option<Rc<Directory<T>>>>,
 }
 
 impl<T: Clone + Default> Sparse<T> {
     /// Returns the value of a key, or `None` if [`entry`](Self::entry) was never called for that key.
     #[inline]
-    pub fn get(&self, number: u32) -> Option<&T> {
-        let page = self.pages.get(number as usize / PAGE_NUMBERS)?.as_ref()?;
-        page.values.get(usize::from(page.indices[number as usize % PAGE_NUMBERS]))
+    pub fn get(&self, key: u32) -> Option<&T> {
+        let page = key as usize / PAGE_SLOTS;
+        self.directories.get(page / PAGE_SLOTS)?.as_ref()?.get(page)?.get(key as usize)
     }
 
     /// Returns a copy of the key's value, or the default if the key is absent.
     #[inline]
-    pub fn value(&self, number: u32) -> T {
-        self.get(number).cloned().unwrap_or_default()
+    pub fn value(&self, key: u32) -> T {
+        self.get(key).cloned().unwrap_or_default()
     }
 
     /// Returns a mutable reference to the key's value, inserting the default if the key is absent.
     #[inline]
-    pub fn entry(&mut self, number: u32) -> &mut T {
-        let at = number as usize / PAGE_NUMBERS;
-        while self.pages.len() <= at {
-            self.pages.push(None);
+    pub fn entry(&mut self, key: u32) -> &mut T {
+        let page = key as usize / PAGE_SLOTS;
+        if self.directories.len() <= page / PAGE_SLOTS {
+            self.directories.resize(page / PAGE_SLOTS + 1, None);
         }
-        let empty = || Rc::new(Page { indices: [ABSENT; PAGE_NUMBERS], values: Vec::new() });
-        let page = Rc::make_mut(self.pages[at].get_or_insert_with(empty));
-        let index = &mut page.indices[number as usize % PAGE_NUMBERS];
-        if *index == ABSENT {
-            *index = page.values.len() as u8;
-            page.values.push(T::default());
-        }
-        &mut page.values[usize::from(*index)]
+        let directory = Rc::make_mut(self.directories[page / PAGE_SLOTS].get_or_insert_default());
+        Rc::make_mut(directory.entry(page)).entry(key as usize)
     }
 
     /// Returns all stored values in an unspecified order.
     pub fn values(&self) -> impl Iterator<Item = &T> {
-        self.pages.iter().flatten().flat_map(|page| &page.values)
+        let directories = self.directories.iter().flatten();
+        directories.flat_map(|directory| &directory.entries).flat_map(|page| &page.entries)
     }
 }

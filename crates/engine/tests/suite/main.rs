@@ -12,3 +12,4 @@ mod engine_table;
 mod order;
 mod probe;
 mod queueing;
+mod sparse;
