@@ -19,9 +19,13 @@ pub(crate) const WINDOWS: [SimDuration; 2] = [SimDuration::from_ms(1_000), SimDu
 /// How many violations are looked up, each by a replay. One of a worker or a probe belongs to no user's request.
 const WITNESSES_TRIED: usize = 4;
 
-/// Returns a copy of the run just before `time`.
-fn just_before(session: &Session, time: SimTime) -> State {
+/// Returns a copy of the run just before `time`, which simulates only one cluster, and explains nothing.
+fn just_before(session: &Session, cluster: usize, time: SimTime) -> State {
     let mut state = session.state_before(SimTime(time.0.saturating_sub(1)));
+    for (_, other) in state.clusters.iter_mut().enumerate().filter(|(at, _)| *at != cluster) {
+        other.elsewhere = Some(other.trace_hash());
+    }
+    state.clusters[cluster].check_only_promises();
     if time > SimTime::ZERO {
         state.run_until(SimTime(time.0 - 1), session.script());
     }
@@ -34,7 +38,7 @@ pub fn requests(session: &Session, cluster: usize, from: SimTime, to: SimTime) -
 }
 
 fn listed(session: &Session, cluster: usize, from: SimTime, to: SimTime) -> Recorder {
-    let mut state = just_before(session, from);
+    let mut state = just_before(session, cluster, from);
     state.clusters[cluster].begin_tracing(None);
     state.run_until(to.min(session.end()).max(state.now), session.script());
     state.clusters[cluster].end_tracing()
@@ -42,7 +46,7 @@ fn listed(session: &Session, cluster: usize, from: SimTime, to: SimTime) -> Reco
 
 /// Traces a request. `None` if too many events happen while it lasts.
 pub fn trace(session: &Session, cluster: usize, request: &Request) -> Option<Trace> {
-    let mut state = just_before(session, request.invoked);
+    let mut state = just_before(session, cluster, request.invoked);
     state.clusters[cluster].begin_tracing(Some(request));
     state.run_until((request.completed + AFTERMATH).min(session.end()), session.script());
     let recorder = state.clusters[cluster].end_tracing();
@@ -105,10 +109,16 @@ pub fn with_wrong_data(
 pub fn earlier_write(session: &Session, cluster: usize, read: &Request) -> Option<Request> {
     WINDOWS.into_iter().filter(|_| read.kind.is_of_rows()).find_map(|window| {
         let from = SimTime(read.invoked.0.saturating_sub(window.0));
-        let (requests, _) = requests(session, cluster, from, read.invoked);
-        let is_of_row = |other: &Request| other.kind.is_of_rows() && other.key == read.key;
-        requests.into_iter().rfind(|other| other.is_write && other.outcome.is_ok() && is_of_row(other))
+        last_write_before(read, &requests(session, cluster, from, read.invoked).0)
     })
+}
+
+/// Returns the last of `requests` that wrote a read's row before the read began.
+fn last_write_before(read: &Request, requests: &[Request]) -> Option<Request> {
+    let is_of_row =
+        |other: &Request| read.kind.is_of_rows() && other.kind.is_of_rows() && other.key == read.key;
+    let earlier = &requests[..requests.partition_point(|other| other.completed <= read.invoked)];
+    earlier.iter().rfind(|other| other.is_write && other.outcome.is_ok() && is_of_row(other)).copied()
 }
 
 /// Chooses the examples among a cluster's requests. The session must have run up to the last of them.
@@ -119,7 +129,9 @@ pub fn examples(session: &Session, cluster: usize, requests: &[Request]) -> Vec<
     );
     let mut examples = Vec::from_iter(wrong);
     let read = examples.last().filter(|(example, _)| *example == Example::OldRead);
-    let write = read.and_then(|(_, read)| earlier_write(session, cluster, read));
+    let write = read.and_then(|(_, read)| {
+        last_write_before(read, requests).or_else(|| earlier_write(session, cluster, read))
+    });
     examples.extend(write.map(|write| (Example::EarlierWrite, write)));
     examples.extend(by_outcome(session, requests));
     examples
