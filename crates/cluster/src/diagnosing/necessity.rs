@@ -41,9 +41,9 @@ const LEVEL_TOLERANCE: f64 = 1.5;
 const PROMISED_LEVEL_TOLERANCE: f64 = 1.15;
 /// A fraction of harm below this is rounded to 0, and one within this of 1 is rounded to 1.
 const NEGLIGIBLE: f64 = 0.2;
-/// The number of time buckets that a counterfactual run covers is rounded up to a multiple of this, so that later
-/// observations can reuse the run.
-const STRIDE: usize = 40;
+/// The time that a counterfactual run covers is rounded up to a multiple of this, so that later observations can
+/// reuse the run.
+const STRIDE: SimDuration = SimDuration::from_ms(2_000);
 
 /// Runs a counterfactual simulation with only the faults that a predicate accepts, up to a given time, and
 /// returns its harm.
@@ -164,6 +164,7 @@ impl<'a> Judge<'a> {
         let overlaps = |(index, other): (usize, &Rc<InjectedFault>)| {
             index != suspect
                 && !other.is_relief()
+                && other.has_target
                 && other.began <= cause.last
                 && other.ended.is_none_or(|end| end > fault.began)
         };
@@ -413,7 +414,7 @@ impl<'a> Judge<'a> {
             Faults::Only(only) => fault == only,
             Faults::AllBut(other) => fault != other,
         };
-        let covered = self.horizon(seen).next_multiple_of(STRIDE);
+        let covered = self.horizon(seen).next_multiple_of(self.buckets(STRIDE));
         let until = trial.until.min(SimTime(covered as u64 * trial.harm.bucket.0));
         let harm =
             trial.second_run.expect("the judgement has checked that there are second runs")(&is_kept, until);

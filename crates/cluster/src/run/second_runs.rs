@@ -3,23 +3,38 @@
 //! A second run starts from a snapshot taken before the first fault that it leaves out, and repeats all other faults
 //! at their times. It is simulated only when a [judgement](crate::diagnosing::necessity) asks for it, and usually only
 //! as far as that needs. All clones of a run share its second runs, so a checkpoint holds none of its own, and a rewind
-//! loses none. Which snapshots and second runs are kept affects how long a judgement takes, never its result.
+//! loses none.
+//!
+//! A run with many faults has too few snapshots, so a second run that has had a long way to its own fault leaves a
+//! *waypoint* just before it. Judgements go forward in time, so the next second run can start there.
+//!
+//! Which snapshots, waypoints and second runs are kept affects how long a judgement takes, never its result.
 
 use super::ClusterRun;
 use crate::measuring::harm_series::HarmSeries;
-use faultline_engine::{FaultId, SimTime};
+use faultline_engine::{FaultId, SimDuration, SimTime};
 use faultline_scenario::fault::FaultSpec;
-use std::cell::RefCell;
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 /// Maximum number of snapshots. The one before the first fault always stays.
 const SNAPSHOTS_MAX: usize = 3;
+/// Minimum number of events between two snapshots. Repeating fewer takes some milliseconds.
+const SNAPSHOT_EVENTS_MIN: u64 = 20_000;
+/// Maximum number of waypoints: two in the run with all faults, and two in the run with none.
+const WAYPOINTS_MAX: usize = 4;
+/// The minimum distance between waypoints, in acts and in time. A judgement also tests the three faults before its own,
+/// whose six acts have to lie after the earlier waypoint.
+const WAYPOINT_ACTS: usize = 8;
+const WAYPOINT_DISTANCE: SimDuration = SimDuration::from_ms(1_000);
 /// Number of the most recently used second runs that can be continued, and of those whose results are kept. A
-/// judgement of three faults needs seven.
-const LIVE_MAX: usize = 8;
+/// judgement of five faults needs eleven.
+const LIVE_MAX: usize = 12;
 const KEPT_MAX: usize = 256;
 /// A second run is large after this many events of its own, whose history takes one to three megabytes.
 const LARGE_EVENTS: u64 = 100_000;
+/// A second run is large from its start if its nodes cannot share this many bytes, as in a ring of a hundred.
+const LARGE_BYTES: usize = 512 << 10;
 /// Maximum number of large second runs that can be continued. Any other is simulated ahead of need, and then freed.
 const LARGE_LIVE_MAX: usize = 2;
 
@@ -40,6 +55,7 @@ struct Snapshot {
     run: Rc<ClusterRun>,
 }
 
+#[derive(Clone)]
 struct SecondRun {
     acts: Vec<(SimTime, Act)>,
     started: SimTime,
@@ -56,6 +72,9 @@ pub(super) struct SecondRuns {
     snapshots: Vec<Snapshot>,
     /// The least recently used first.
     runs: Rc<RefCell<Vec<SecondRun>>>,
+    /// Second runs that stay where they are, and are copied. The oldest first.
+    waypoints: Rc<RefCell<Vec<SecondRun>>>,
+    events: Rc<Cell<u64>>,
 }
 
 // The second runs are a cache, which a panic leaves valid.
@@ -82,13 +101,13 @@ impl SecondRuns {
         let known = runs.iter().rposition(|run| run.serves(&acts, until));
         let mut run = match known {
             Some(place) => runs.remove(place),
-            None => self.start(self.acts.iter().take_while(|act| act.0 < until && is_done(act)).count()),
+            None => self.start(&acts, until),
         };
         runs.iter_mut().rev().skip(LIVE_MAX - 1).for_each(|run| run.live = None);
         if run.reached < until {
-            run.advance(&acts, until);
+            self.advance(&mut run, &acts, until);
             if run.is_large() && runs.iter().filter(|run| run.is_large()).count() >= LARGE_LIVE_MAX {
-                run.run_ahead_and_free(&acts);
+                self.run_ahead_and_free(&mut run, &acts);
             }
         }
         let harm = run.harm.clone();
@@ -108,13 +127,57 @@ impl SecondRuns {
         }
     }
 
-    /// Starts a second run that shares the first `shared` acts with the run itself.
-    fn start(&self, shared: usize) -> SecondRun {
+    /// Starts a second run with the `wanted` acts, from the latest snapshot or waypoint that it passes before `until`.
+    fn start(&self, wanted: &[(SimTime, Act)], until: SimTime) -> SecondRun {
+        let early = &self.acts[..self.acts.partition_point(|(at, _)| *at < until)];
+        let shared = early.iter().zip(wanted).take_while(|(own, wanted)| own == wanted).count();
         let snapshot = self.snapshots.iter().rfind(|snapshot| snapshot.acts_done <= shared);
-        let Snapshot { acts_done, run } = snapshot.expect("there is a snapshot before the first fault");
+        let snapshot = snapshot.expect("there is a snapshot before the first fault");
+        let mut waypoints = self.waypoints.borrow_mut();
+        let ahead = snapshot.run.world().now()..until;
+        let passed =
+            waypoints.iter().filter(|point| ahead.contains(&point.reached) && point.leads_to(wanted));
+        let mut run = match passed.max_by_key(|point| point.reached) {
+            Some(waypoint) => waypoint.branch(),
+            None => SecondRun::at_snapshot(snapshot, &self.acts),
+        };
+
+        // Up to this act, the second run is like the run with all faults, or like the run with none.
+        let first_fault = wanted.iter().find(|(_, act)| matches!(act, Act::Begin(..)));
+        let calm = first_fault.map_or(0, |(began, _)| early.partition_point(|(at, _)| at < began));
+        let usual = shared.max(calm) / WAYPOINT_ACTS * WAYPOINT_ACTS;
+        if let Some((at, _)) = early.get(usual).filter(|(at, _)| *at >= run.reached + WAYPOINT_DISTANCE) {
+            let origin = run.reached;
+            self.advance(&mut run, wanted, *at);
+            waypoints.retain(|point| point.reached >= origin || !point.leads_to(wanted));
+            if waypoints.len() == WAYPOINTS_MAX {
+                waypoints.remove(0);
+            }
+            let branch = run.branch();
+            waypoints.push(std::mem::replace(&mut run, branch));
+        }
+        run
+    }
+
+    fn advance(&self, run: &mut SecondRun, wanted: &[(SimTime, Act)], until: SimTime) {
+        let before = run.events();
+        run.advance(wanted, until);
+        self.events.update(|events| events + run.events() - before);
+    }
+
+    /// Doubles the time that a second run's results cover, so that it has to be started again only a few times.
+    fn run_ahead_and_free(&self, run: &mut SecondRun, wanted: &[(SimTime, Act)]) {
+        let Some(end) = run.live.as_ref().map(|(live, _)| live.end) else { return };
+        self.advance(run, wanted, run.twice_as_far().min(end));
+        run.live = None;
+    }
+}
+
+impl SecondRun {
+    fn at_snapshot(Snapshot { acts_done, run }: &Snapshot, acts: &[(SimTime, Act)]) -> SecondRun {
         let ids = run.injected_faults().iter().map(|fault| fault.id).enumerate().collect();
         SecondRun {
-            acts: self.acts[..*acts_done].to_vec(),
+            acts: acts[..*acts_done].to_vec(),
             started: run.world().now(),
             events_at_start: run.events(),
             reached: run.world().now(),
@@ -122,32 +185,39 @@ impl SecondRuns {
             live: Some((ClusterRun::clone(run), ids)),
         }
     }
-}
 
-impl SecondRun {
+    /// Returns a copy that starts where this run stands.
+    fn branch(&self) -> SecondRun {
+        SecondRun { started: self.reached, events_at_start: self.events(), ..self.clone() }
+    }
+
     /// Whether this run has had exactly the wanted acts, and has reached `until` or can go on.
     fn serves(&self, wanted: &[(SimTime, Act)], until: SimTime) -> bool {
         if self.reached >= until {
             let is_early = |act: &&(SimTime, Act)| act.0 < until;
             return self.acts.iter().filter(is_early).eq(wanted.iter().filter(is_early));
         }
+        self.leads_to(wanted)
+    }
+
+    /// Whether this run can go on to have exactly the wanted acts.
+    fn leads_to(&self, wanted: &[(SimTime, Act)]) -> bool {
         let rest = wanted.strip_prefix(&self.acts[..]);
         self.live.is_some() && rest.is_some_and(|rest| rest.iter().all(|(at, _)| *at >= self.reached))
     }
 
+    /// Returns the number of events since time zero, or 0 once the simulation has been freed.
+    fn events(&self) -> u64 {
+        self.live.as_ref().map_or(0, |(run, _)| run.events())
+    }
+
     fn is_large(&self) -> bool {
-        self.live.as_ref().is_some_and(|(run, _)| run.events() - self.events_at_start >= LARGE_EVENTS)
+        self.events() >= self.events_at_start + LARGE_EVENTS
+            || self.live.as_ref().is_some_and(|(run, _)| run.unshared_bytes() >= LARGE_BYTES)
     }
 
     fn twice_as_far(&self) -> SimTime {
         self.reached + self.reached.since(self.started)
-    }
-
-    /// Doubles the time that the results cover, so that the run has to be started again only a few times.
-    fn run_ahead_and_free(&mut self, wanted: &[(SimTime, Act)]) {
-        let Some((run, _)) = &self.live else { return };
-        self.advance(wanted, self.twice_as_far().min(run.end));
-        self.live = None;
     }
 
     fn advance(&mut self, wanted: &[(SimTime, Act)], until: SimTime) {
@@ -180,7 +250,9 @@ impl ClusterRun {
 
     /// Notes that a fault is about to begin, and takes a snapshot for the second runs that leave it out.
     pub(super) fn prepare_second_runs(&mut self, fault: &FaultSpec) {
-        if self.diagnostics.is_tracing && !self.has_script {
+        let last = self.second_runs.snapshots.last();
+        let is_due = last.is_none_or(|last| self.events() >= last.run.events() + SNAPSHOT_EVENTS_MIN);
+        if is_due && self.diagnostics.is_tracing && !self.has_script {
             let mut run = self.clone();
             (run.runner, run.second_runs) = (None, SecondRuns::default());
             run.simulation.stop_observing();
@@ -199,6 +271,11 @@ impl ClusterRun {
     /// Returns the number of second runs that the judgements of this run have needed so far.
     pub fn second_run_count(&self) -> usize {
         self.second_runs.runs.borrow().len()
+    }
+
+    /// Returns the number of events that all second runs have processed so far.
+    pub fn second_run_events(&self) -> u64 {
+        self.second_runs.events.get()
     }
 
     /// Returns the number of second runs whose simulations are still in memory.

@@ -150,6 +150,51 @@ fn an_ordinary_crash_needs_no_second_run_and_a_slow_machine_needs_one() {
 }
 
 #[test]
+fn a_fault_without_a_target_needs_no_second_run() {
+    let crash = |node: &str| during(json!({"crash": {"nodes": {"nodes": [node]}}}));
+    let mut file = drawn("people>app app>db");
+    let other = drawn("people>db")["clusters"][0].clone();
+    file["clusters"].as_array_mut().unwrap().insert(0, other);
+    file["clusters"][0]["design"]["name"] = "Without a service".into();
+    file["faults"] = json!([crash("app-service-1"), crash("db-mysql-1-1")]);
+    let session = run(scenario(&file));
+    assert_eq!(blamed(&session, "failures"), [1].into());
+    assert_eq!(session.clusters()[0].second_run_count(), 0);
+}
+
+/// Returns a scenario in which the database pauses twice a second.
+fn with_pauses(count: u64) -> Value {
+    let pause = json!({"pause": {"nodes": {"parts": ["db"]}}});
+    let mut file = drawn("people>app app>db");
+    (file["workload"]["rate_per_s"], file["workload"]["timeout_ms"]) = (100.into(), 100.into());
+    file["faults"] =
+        (0..count).map(|at| json!({"at_ms": 1_000 + 500 * at, "for_ms": 200, "do": pause})).collect();
+    file["duration_ms"] = (1_000 + 500 * count).into();
+    file
+}
+
+#[test]
+fn the_work_of_second_runs_grows_linearly_with_the_faults() {
+    let [few, many] = [40, 160].map(|count| {
+        let session = run(scenario(&with_pauses(count)));
+        assert!(!causes(&session).is_empty());
+        session.clusters()[0].second_run_events()
+    });
+    assert!(few > 0 && many < 5 * few, "{few} and {many} events");
+}
+
+#[test]
+fn many_faults_get_the_same_causes_during_the_run_and_at_its_end() {
+    let file = with_pauses(40);
+    let mut session = Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+    for second in 1..=21 {
+        session.run_until(SimTime::from_ms(second * 1_000));
+        causes(&session);
+    }
+    assert_eq!(causes(&session), causes(&run(scenario(&file))));
+}
+
+#[test]
 fn second_runs_are_freed_after_the_harm_and_the_explanation_stays_the_same() {
     let crash = |node: &str| during(json!({"crash": {"nodes": {"nodes": [node]}}}));
     let mut file = drawn("people>app app>db");
@@ -195,6 +240,19 @@ fn only_two_large_second_runs_stay_in_memory_and_the_explanation_stays_the_same(
         }
     }
     assert_eq!(causes(&session), causes(&run(scenario(&file))));
+}
+
+#[test]
+fn only_two_second_runs_of_a_large_ring_stay_in_memory() {
+    let pause = |node: u32| during(json!({"pause": {"nodes": {"nodes": [format!("db-ring-{node}")]}}}));
+    let mut file = drawn("people>db");
+    file["clusters"][0]["design"]["parts"]["db"] = json!({"ring": {"nodes": 150}});
+    (file["faults"], file["duration_ms"]) = ((1..=6).map(pause).collect(), 5_000.into());
+    let session = run(scenario(&file));
+    causes(&session);
+    let run = &session.clusters()[0];
+    assert!(run.second_run_count() >= 4, "{}", run.second_run_count());
+    assert!(run.live_second_run_count() <= 2, "{}", run.live_second_run_count());
 }
 
 #[test]
