@@ -38,6 +38,7 @@ mod scripts;
 mod search_commands;
 mod shard;
 mod shrink;
+mod slurm;
 mod space_time;
 mod sweep;
 mod systems;
