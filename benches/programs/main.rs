@@ -2,6 +2,7 @@
 //!
 //! `cargo bench --bench programs` shows how time and memory grow at ten times the size. With `-- --before PROGRAM` it
 //! takes turns with an earlier `faultline` instead, and with `--nexosim PROGRAM` also with that peer's M/M/1 queue.
+//! With `--waits [WORD]` it times the commands, or those whose title has the word, and also those of `--before`.
 
 // A benchmark reads the wall clock; no simulation here sees it.
 #![allow(clippy::disallowed_methods)]
@@ -9,6 +10,7 @@
 mod growth;
 mod run;
 mod turns;
+mod waits;
 
 use serde_json::{Value, json};
 
@@ -16,6 +18,10 @@ const PROGRAM: &str = env!("CARGO_BIN_EXE_faultline");
 
 fn main() {
     let option = |name: &str| std::env::args().skip_while(|word| word != name).nth(1);
+    if std::env::args().any(|word| word == "--waits") {
+        let filter = option("--waits").filter(|word| !word.starts_with("--"));
+        return waits::show(&filter.unwrap_or_default(), option("--before").as_deref());
+    }
     match option("--before") {
         Some(before) => turns::compare(&before, option("--nexosim").as_deref()),
         None => growth::show(),

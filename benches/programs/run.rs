@@ -1,4 +1,4 @@
-//! One run of a program that prints JSON.
+//! One timed run of a program.
 
 use serde_json::Value;
 use std::fs::{self, File};
@@ -14,12 +14,23 @@ pub struct Run {
 }
 
 impl Run {
-    /// A scenario, if there is one, is its standard input.
+    /// Returns the folder in which programs run.
+    pub fn folder() -> &'static Path {
+        Path::new(env!("CARGO_TARGET_TMPDIR"))
+    }
+
+    /// Runs a program that prints JSON. A scenario, if there is one, is its standard input.
     pub fn of(program: &str, arguments: &[&str], scenario: &Value) -> Run {
-        let [input, output] =
-            ["in.json", "out.json"].map(|name| Path::new(env!("CARGO_TARGET_TMPDIR")).join(name));
+        let run = Run::attempt(program, arguments, scenario).filter(|run| !run.answer.is_null());
+        run.unwrap_or_else(|| panic!("{program} {arguments:?} printed no JSON"))
+    }
+
+    /// Returns `None` if the program refuses its input, as an earlier one does with a new command.
+    pub fn attempt(program: &str, arguments: &[&str], scenario: &Value) -> Option<Run> {
+        let [input, output] = ["in.json", "out.json"].map(|name| Run::folder().join(name));
         fs::write(&input, scenario.to_string()).expect("the folder of builds can be written");
-        let mut command = Command::new(program);
+        let mut command = Command::new(std::path::absolute(program).expect("the program has a name"));
+        command.current_dir(Run::folder());
         command.args(arguments).stdin(File::open(&input).expect("it was written"));
         command.stdout(File::create(&output).expect("the folder of builds can be written"));
         let began = Instant::now();
@@ -32,11 +43,8 @@ impl Run {
         }
         let seconds = began.elapsed().as_secs_f64();
         let answer = serde_json::from_slice(&fs::read(&output).expect("it was made"));
-        Run {
-            seconds,
-            megabytes,
-            answer: answer.unwrap_or_else(|_| panic!("{program} {arguments:?} printed no JSON")),
-        }
+        let has_answered = matches!(child.wait().expect("it has ended").code(), Some(0 | 1 | 3));
+        has_answered.then(|| Run { seconds, megabytes, answer: answer.unwrap_or_default() })
     }
 
     pub fn number(&self, field: &str) -> f64 {
