@@ -191,8 +191,6 @@ fn the_manual_links_to_its_own_pages_and_loads_no_program() {
     assert!(contents.contains("href=\"authoring/lessons.html\"") && !contents.contains(".md\""));
     assert!(!contents.contains("src=\"../afterwards.js") && !contents.contains("id=\"app\""));
     assert!(page("manual/hosting.html").unwrap().contains("<h2 id=\"offline-use\">"));
-    let systems = page("manual/systems.html").unwrap();
-    assert!(systems.contains("<br />") && !systems.contains("&lt;br"));
 }
 
 #[test]

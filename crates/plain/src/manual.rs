@@ -83,8 +83,6 @@ fn for_site<'a>(events: &[Event<'a>]) -> Vec<Event<'a>> {
         }
         Event::End(TagEnd::Link) => is_link_kept.then(|| event.clone()),
         Event::Start(Tag::Image { .. }) | Event::End(TagEnd::Image) => None,
-        // Markdown has no other line break within a table's cell.
-        Event::InlineHtml(html) if &*html == "<br>" => Some(Event::HardBreak),
         Event::Html(html) | Event::InlineHtml(html) => {
             (!html.starts_with("<!--")).then_some(Event::Text(html))
         }
