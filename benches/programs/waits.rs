@@ -8,14 +8,14 @@ use std::path::Path;
 
 /// Times the cases whose title contains `filter`, once each. An earlier program runs right after this one.
 pub fn show(filter: &str, before: Option<&str>) {
-    println!("{:<56}{:>9}{:>7}{:>10}{:>7}", "", "seconds", "MB", "earlier", "MB");
+    println!("{:<66}{:>9}{:>7}{:>10}{:>7}", "", "seconds", "MB", "earlier", "MB");
     for (title, command, input) in cases().into_iter().filter(|(title, ..)| title.contains(filter)) {
         let words = Vec::from_iter(command.split(' '));
         let cells = |program: &str| match Run::attempt(program, &words, &input) {
             Some(run) => format!("{:>9.2}{:>7.0}", run.seconds, run.megabytes.unwrap_or(f64::NAN)),
             None => format!("{:>16}", "refused"),
         };
-        println!("{title:<56}{} {}", cells(PROGRAM), before.map(cells).unwrap_or_default());
+        println!("{title:<66}{} {}", cells(PROGRAM), before.map(cells).unwrap_or_default());
     }
 }
 
@@ -47,7 +47,7 @@ fn cases() -> Vec<(String, String, Value)> {
         "trace primary-crash",
         "explain primary-crash",
         "ledger zone-partition",
-        "year videos",
+        "year shop-indexes",
         "right-size video-views --cluster gossip_ring --read-p99-ms 15",
         "campaign check the-first-upload --quick",
         "campaign check the-whole-world --quick",
@@ -60,7 +60,7 @@ fn cases() -> Vec<(String, String, Value)> {
         add(format!("run, {count} faults in a row"), "run -".into(), pauses_in_a_row(count));
     }
     for count in [1, 4, 16] {
-        add(format!("run, {count} faults at once on a large ring"), "run -".into(), pauses_at_once(count));
+        add(format!("run, a large ring, faults at once: {count}"), "run -".into(), pauses_at_once(count));
     }
     for (workload, program) in [("unique-ids", "ids-02.js"), ("lin-kv", "raft-07.js")] {
         let source = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/labs/programs").join(program);
