@@ -5,8 +5,8 @@
 //! as far as that needs. All clones of a run share its second runs, so a checkpoint holds none of its own, and a rewind
 //! loses none.
 //!
-//! A run with many faults has too few snapshots, so a second run that has had a long way to its own fault leaves a
-//! *waypoint* just before it. Judgements go forward in time, so the next second run can start there.
+//! With many faults, the nearest snapshot can lie far before the fault that a second run tests. That run then saves a
+//! copy of itself, a *waypoint*, shortly before the fault. Judgements go forward in time, so later runs can start there.
 //!
 //! Which snapshots, waypoints and second runs are kept affects how long a judgement takes, never its result.
 
@@ -74,6 +74,7 @@ pub(super) struct SecondRuns {
     runs: Rc<RefCell<Vec<SecondRun>>>,
     /// Second runs that stay where they are, and are copied. The oldest first.
     waypoints: Rc<RefCell<Vec<SecondRun>>>,
+    /// The number of events that all second runs have processed.
     events: Rc<Cell<u64>>,
 }
 
