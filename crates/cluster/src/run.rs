@@ -92,6 +92,8 @@ pub struct ClusterRun {
     diagnosed: SimTime,
     /// The causes of the harm in the closed buckets, once somebody has asked for them.
     causes: OnceCell<Rc<Causes>>,
+    /// The causes as they were last judged. They stand in while the second runs exceed their budget.
+    earlier_causes: Rc<Causes>,
     second_runs: SecondRuns,
     /// The times at which lasting faults are due to end, the earliest first.
     expected_lifts: Vec<(SimTime, FaultId)>,
@@ -167,6 +169,7 @@ impl ClusterRun {
             diagnostics: Diagnostics::new(scenario),
             diagnosed: SimTime::ZERO,
             causes: OnceCell::new(),
+            earlier_causes: Rc::default(),
             second_runs: SecondRuns::default(),
             expected_lifts: Vec::new(),
             drained: OnceCell::new(),
@@ -276,7 +279,7 @@ impl ClusterRun {
             if upto == self.end && upto < self.bucket_ends() && self.diagnosed < upto {
                 self.diagnosed = upto;
                 self.diagnostics.end_run(&mut self.simulation);
-                self.causes.take();
+                self.forget_causes();
             }
             if upto < stop {
                 return self.audit_views_at_end();
@@ -345,7 +348,7 @@ impl ClusterRun {
         self.flows.observe(view);
         let (loads, overdue_views) = (&self.utilization.loads, self.view_audit.latest().waiting);
         self.diagnostics.end_bucket(&mut self.simulation, loads, &counts, bucket, overdue_views);
-        self.causes.take();
+        self.forget_causes();
         let latency = self.simulation.watcher.recorder.close_bucket();
 
         let used = self.bill().paid_use(now);

@@ -158,7 +158,7 @@ impl Driver {
 
     /// Whether [`slice`](Self::slice) has something to do.
     pub fn wants_slice(&self) -> bool {
-        self.session.is_some() && (self.playing || self.fast_forward.is_some() || self.wants_frame())
+        self.session.is_some() && (self.is_moving() || self.wants_frame())
     }
 
     fn wants_frame(&self) -> bool {
@@ -329,6 +329,11 @@ impl Driver {
     pub(super) fn pause(&mut self) {
         self.playing = false;
         self.fast_forward = None;
+    }
+
+    /// Whether the run is playing or fast-forwarding.
+    fn is_moving(&self) -> bool {
+        self.playing || self.fast_forward.is_some()
     }
 
     /// Whether the run is fast-forwarding.

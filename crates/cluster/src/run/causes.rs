@@ -49,18 +49,16 @@ impl ClusterRun {
     pub fn causes_of_losses(&self) -> Vec<Cause> {
         let (harm, lost) = self.diagnostics.losses(&self.simulation);
         let observations = Vec::from_iter(lost.closed().chain(lost.open()));
-        self.with_trial(&harm, self.world().now(), |trial| {
-            blame::causes(self.view(), trial, &observations).all
-        })
+        let judge = |trial: &Trial| blame::causes(self.view(), trial, &observations).all;
+        self.with_trial(&harm, self.world().now(), judge).unwrap_or_default()
     }
 
     /// Returns the causes of a kind of wrong data that a checker has found: one for each fault after which there was
     /// more of it, or a single one if it needs no fault.
     pub fn causes_of_wrong_data(&self, kind: WrongData) -> Vec<Cause> {
         let harm = &self.simulation.watcher.harm.series;
-        self.with_trial(harm, self.world().now(), |trial| {
-            self.diagnostics.judge_wrong_data(&self.simulation, trial, kind)
-        })
+        let judge = |trial: &Trial| self.diagnostics.judge_wrong_data(&self.simulation, trial, kind);
+        self.with_trial(harm, self.world().now(), judge).unwrap_or_default()
     }
 
     /// Returns the cause of failures or slowness that a root cause stands for.
@@ -92,20 +90,36 @@ impl ClusterRun {
         if let Some(drained) = self.worse_when_drained().filter(|drained| !std::ptr::eq(*drained, self)) {
             return drained.judged();
         }
-        self.causes.get_or_init(|| {
-            let now = self.world().now();
-            let until =
-                if now == self.end { now } else { SimTime(self.bucket.0 * self.buckets.len() as u64) };
-            let harm = &self.simulation.watcher.harm.series;
-            Rc::new(self.with_trial(harm, until, |trial| self.diagnostics.judge_requests(self.view(), trial)))
-        })
+        if let Some(causes) = self.causes.get() {
+            return causes;
+        }
+        let now = self.world().now();
+        let until = if now == self.end { now } else { SimTime(self.bucket.0 * self.buckets.len() as u64) };
+        let harm = &self.simulation.watcher.harm.series;
+        match self.with_trial(harm, until, |trial| self.diagnostics.judge_requests(self.view(), trial)) {
+            Some(causes) => self.causes.get_or_init(|| Rc::new(causes)),
+            None => &self.earlier_causes,
+        }
     }
 
-    /// Calls `judge` with the facts of this run, whose `harm` is complete up to `until`.
-    fn with_trial<T>(&self, harm: &HarmSeries, until: SimTime, judge: impl FnOnce(&Trial) -> T) -> T {
-        let second_run: SecondRun = &|is_kept, until| self.second_runs.harm(is_kept, until);
+    /// Marks the causes as outdated, because more harm has been diagnosed.
+    pub(super) fn forget_causes(&mut self) {
+        if let Some(causes) = self.causes.take() {
+            self.earlier_causes = causes;
+        }
+    }
+
+    /// Calls `judge` with the facts of this run, whose `harm` is complete up to `until`. Returns `None` if the second runs
+    /// exceed their budget.
+    fn with_trial<T>(&self, harm: &HarmSeries, until: SimTime, judge: impl FnOnce(&Trial) -> T) -> Option<T> {
+        if self.exceeds_budget() {
+            return None;
+        }
+        // Any series will do in place of a missing one, because the result is then discarded.
+        let second_run: SecondRun =
+            &|is_kept, until| self.second_runs.harm(is_kept, until).unwrap_or_else(|| harm.clone());
         let source = &self.blueprint().traffic.source;
-        judge(&Trial {
+        let result = judge(&Trial {
             faults: self.injected_faults(),
             harm,
             until,
@@ -114,6 +128,7 @@ impl ClusterRun {
             timeout: self.request_timeout(),
             promised_p99_ms: self.diagnostics.promised_p99_ms,
             second_run: self.second_runs.are_possible().then_some(second_run),
-        })
+        });
+        (!self.exceeds_budget()).then_some(result)
     }
 }

@@ -8,6 +8,9 @@
 //! With many faults, the nearest snapshot can lie far before the fault that a second run tests. That run then saves a
 //! copy of itself, a *waypoint*, shortly before the fault. Judgements go forward in time, so later runs can start there.
 //!
+//! A caller that must not wait, such as the page's playback, sets a [budget](ClusterRun::budget_second_runs) of events. A
+//! judgement that exceeds it has no result. Its second runs keep their progress, and go on when it is asked for again.
+//!
 //! Which snapshots, waypoints and second runs are kept affects how long a judgement takes, never its result.
 
 use super::ClusterRun;
@@ -37,6 +40,18 @@ const LARGE_EVENTS: u64 = 100_000;
 const LARGE_BYTES: usize = 512 << 10;
 /// Maximum number of large second runs that can be continued. Any other is simulated ahead of need, and then freed.
 const LARGE_LIVE_MAX: usize = 2;
+/// The simulated time between two checks of the budget.
+const BUDGET_STEP: SimDuration = SimDuration::from_ms(10);
+
+/// How much more the second runs may simulate.
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Budget {
+    #[default]
+    Unlimited,
+    Events(u64),
+    /// A second run has stopped before the time that was asked for.
+    Exceeded,
+}
 
 /// Something that was done to a run. A fault is named by its index among those that have begun.
 #[derive(Clone, PartialEq)]
@@ -62,6 +77,10 @@ struct SecondRun {
     events_at_start: u64,
     reached: SimTime,
     harm: HarmSeries,
+    /// Whether this is the latest run that the budget has stopped. It keeps its simulation, so that it can go on.
+    is_interrupted: bool,
+    /// If it has to make room for others, the time up to which it is simulated first.
+    freed_at: Option<SimTime>,
     /// The simulation, and the id that each fault has in it. `None` once it has made room for others.
     live: Option<(ClusterRun, Vec<(usize, FaultId)>)>,
 }
@@ -76,6 +95,7 @@ pub(super) struct SecondRuns {
     waypoints: Rc<RefCell<Vec<SecondRun>>>,
     /// The number of events that all second runs have processed.
     events: Rc<Cell<u64>>,
+    budget: Rc<Cell<Budget>>,
 }
 
 // The second runs are a cache, which a panic leaves valid.
@@ -91,27 +111,47 @@ impl SecondRuns {
         !self.snapshots.is_empty()
     }
 
-    /// Returns the harm up to at least `until` in a run that has only the faults that `is_kept` accepts.
-    pub fn harm(&self, is_kept: &dyn Fn(usize) -> bool, until: SimTime) -> HarmSeries {
+    /// Returns the harm up to at least `until` in a run that has only the faults that `is_kept` accepts. Returns `None`
+    /// if the budget is exceeded.
+    pub fn harm(&self, is_kept: &dyn Fn(usize) -> bool, until: SimTime) -> Option<HarmSeries> {
+        if self.budget.get() == Budget::Exceeded {
+            return None;
+        }
         let is_done = |(_, act): &(SimTime, Act)| match act {
             Act::Begin(fault, _) | Act::Lift(fault) => is_kept(*fault),
             Act::StopTraffic | Act::Type(..) => true,
         };
         let acts = Vec::from_iter(self.acts.iter().filter(|act| is_done(act)).cloned());
         let mut runs = self.runs.borrow_mut();
-        let known = runs.iter().rposition(|run| run.serves(&acts, until));
+        // A finished result comes first. Otherwise an earlier question would divert the run that the budget has stopped.
+        let finished = runs.iter().rposition(|run| run.covers(&acts, until));
+        let known =
+            finished.or_else(|| runs.iter().rposition(|run| run.reached < until && run.leads_to(&acts)));
         let mut run = match known {
             Some(place) => runs.remove(place),
             None => self.start(&acts, until),
         };
-        runs.iter_mut().rev().skip(LIVE_MAX - 1).for_each(|run| run.live = None);
+        runs.iter_mut()
+            .rev()
+            .skip(LIVE_MAX - 1)
+            .filter(|run| !run.is_interrupted)
+            .for_each(|run| run.live = None);
         if run.reached < until {
             self.advance(&mut run, &acts, until);
-            if run.is_large() && runs.iter().filter(|run| run.is_large()).count() >= LARGE_LIVE_MAX {
-                self.run_ahead_and_free(&mut run, &acts);
+            let lacks_room =
+                run.is_large() && runs.iter().filter(|run| run.is_large()).count() >= LARGE_LIVE_MAX;
+            if let Some((live, _)) = run.live.as_ref().filter(|_| lacks_room && run.reached >= until) {
+                // Doubling the time that its results cover means that it has to be started again only a few times.
+                run.freed_at = Some(run.twice_as_far().min(live.end));
             }
         }
-        let harm = run.harm.clone();
+        let harm = (run.reached >= until).then(|| {
+            self.run_ahead_and_free(&mut run, &acts);
+            run.harm.clone()
+        });
+        if run.is_interrupted {
+            runs.iter_mut().for_each(|other| other.is_interrupted = false);
+        }
         runs.push(run);
         let surplus = runs.len().saturating_sub(KEPT_MAX);
         runs.drain(..surplus);
@@ -122,7 +162,7 @@ impl SecondRuns {
     /// history of its own, and starting it again would take at most twice as long as continuing it.
     pub fn free_stale(&self, now: SimTime) {
         for run in self.runs.borrow_mut().iter_mut() {
-            if now > run.twice_as_far() {
+            if now > run.twice_as_far() && !run.is_interrupted {
                 run.live = None;
             }
         }
@@ -150,6 +190,9 @@ impl SecondRuns {
         if let Some((at, _)) = early.get(usual).filter(|(at, _)| *at >= run.reached + WAYPOINT_DISTANCE) {
             let origin = run.reached;
             self.advance(&mut run, wanted, *at);
+            if run.is_interrupted {
+                return run;
+            }
             waypoints.retain(|point| point.reached >= origin || !point.leads_to(wanted));
             if waypoints.len() == WAYPOINTS_MAX {
                 waypoints.remove(0);
@@ -160,16 +203,37 @@ impl SecondRuns {
         run
     }
 
+    /// Simulates a second run up to `until`, or as far as the budget allows.
     fn advance(&self, run: &mut SecondRun, wanted: &[(SimTime, Act)], until: SimTime) {
-        let before = run.events();
-        run.advance(wanted, until);
-        self.events.update(|events| events + run.events() - before);
+        while run.reached < until && run.live.is_some() {
+            let stop = match self.budget.get() {
+                Budget::Unlimited => until,
+                Budget::Events(1..) => until.min(run.reached + BUDGET_STEP),
+                Budget::Events(0) | Budget::Exceeded => {
+                    self.budget.set(Budget::Exceeded);
+                    break;
+                }
+            };
+            let before = run.events();
+            run.advance(wanted, stop);
+            let events = run.events() - before;
+            self.events.update(|total| total + events);
+            if let Budget::Events(left) = self.budget.get() {
+                self.budget.set(Budget::Events(left.saturating_sub(events)));
+            }
+        }
+        run.is_interrupted = run.reached < until;
     }
 
-    /// Doubles the time that a second run's results cover, so that it has to be started again only a few times.
+    /// Frees the simulation of a second run that has to make room, once it has run far enough.
     fn run_ahead_and_free(&self, run: &mut SecondRun, wanted: &[(SimTime, Act)]) {
-        let Some(end) = run.live.as_ref().map(|(live, _)| live.end) else { return };
-        self.advance(run, wanted, run.twice_as_far().min(end));
+        let Some(time) = run.freed_at else { return };
+        if run.leads_to(wanted) {
+            self.advance(run, wanted, time);
+            if run.is_interrupted {
+                return;
+            }
+        }
         run.live = None;
     }
 }
@@ -183,6 +247,8 @@ impl SecondRun {
             events_at_start: run.events(),
             reached: run.world().now(),
             harm: run.simulation.watcher.harm.series.clone(),
+            is_interrupted: false,
+            freed_at: None,
             live: Some((ClusterRun::clone(run), ids)),
         }
     }
@@ -192,13 +258,10 @@ impl SecondRun {
         SecondRun { started: self.reached, events_at_start: self.events(), ..self.clone() }
     }
 
-    /// Whether this run has had exactly the wanted acts, and has reached `until` or can go on.
-    fn serves(&self, wanted: &[(SimTime, Act)], until: SimTime) -> bool {
-        if self.reached >= until {
-            let is_early = |act: &&(SimTime, Act)| act.0 < until;
-            return self.acts.iter().filter(is_early).eq(wanted.iter().filter(is_early));
-        }
-        self.leads_to(wanted)
+    /// Whether this run has reached `until` with exactly the wanted acts.
+    fn covers(&self, wanted: &[(SimTime, Act)], until: SimTime) -> bool {
+        let is_early = |act: &&(SimTime, Act)| act.0 < until;
+        self.reached >= until && self.acts.iter().filter(is_early).eq(wanted.iter().filter(is_early))
     }
 
     /// Whether this run can go on to have exactly the wanted acts.
@@ -247,6 +310,17 @@ impl ClusterRun {
     /// Frees the snapshots, so that the faults so far are blamed without second runs.
     pub fn forgo_second_runs(&mut self) {
         self.second_runs.snapshots.clear();
+    }
+
+    /// Limits the events that the second runs may process from now on, or lifts the limit.
+    pub fn budget_second_runs(&self, events: Option<u64>) {
+        self.second_runs.budget.set(events.map_or(Budget::Unlimited, Budget::Events));
+    }
+
+    /// Whether the second runs have exceeded their [budget](Self::budget_second_runs). The causes of harm are then
+    /// incomplete, or those of an earlier time.
+    pub fn exceeds_budget(&self) -> bool {
+        self.second_runs.budget.get() == Budget::Exceeded
     }
 
     /// Notes that a fault is about to begin, and takes a snapshot for the second runs that leave it out.

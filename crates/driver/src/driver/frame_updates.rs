@@ -3,12 +3,16 @@
 use super::{Driver, leads_to};
 use crate::protocol::FromWorker;
 use faultline_cluster::run::ClusterRun;
+use faultline_session::Session;
 use faultline_session::following::{FollowedKey, Key};
 use faultline_session::frames::Frame;
 use faultline_session::frames::{branch_frames, cluster_frame_without_advice, fault_frames};
 use faultline_words::answers::since_last_bucket;
 use faultline_words::explanation::Explanation;
 use faultline_words::frame::{Line, MarkFrame};
+
+/// The events that a design's second runs may process for one frame of a moving run. They take a few milliseconds.
+const SECOND_RUN_EVENTS: u64 = 10_000;
 
 /// Tracks what has already been sent to the page, so that updates carry only changes.
 #[derive(Default)]
@@ -19,7 +23,9 @@ pub(super) struct SentToPage {
     pub buckets: usize,
     /// For each cluster, the version of the shard map whose node labels the page has.
     labelled: Vec<Option<u32>>,
-    explained: Option<(Progress, Vec<Explanation>)>,
+    explanations: Vec<Explanation>,
+    /// The progress of the run for which the explanations are complete.
+    explained: Option<Progress>,
     /// The followed key, once it has been looked up.
     pub key: Option<Key>,
 }
@@ -34,7 +40,9 @@ impl Driver {
         self.explains = true;
     }
     pub(super) fn frame_if_wanted(&mut self) -> Vec<FromWorker> {
-        let Some(frame) = self.wants_frame().then(|| self.frame()).flatten() else { return Vec::new() };
+        let Some(frame) = self.wants_frame().then(|| self.frame(self.is_moving())).flatten() else {
+            return Vec::new();
+        };
         self.dirty = false;
         self.drawn = false;
         vec![FromWorker::Frame(Box::new(frame))]
@@ -62,15 +70,39 @@ impl Driver {
         let lost = own().map(|(_, run)| run.lost_acknowledged_writes()).sum();
         let has_new_failures = !self.playing && own().any(|(_, run)| since_last_bucket(run).failures() > 0);
         let state = (buckets, self.sent.lines, lost, session.is_over(), has_new_failures);
-        if self.sent.explained.as_ref().is_none_or(|(known, _)| *known != state) {
-            let all =
-                own().flat_map(|(at, _)| (extensions.explain)(session, at, &frame.clusters[at].figures));
-            self.sent.explained = Some((state, all.collect()));
+        if self.sent.explained != Some(state) {
+            let explain = |(at, _)| (extensions.explain)(session, at, &frame.clusters[at].figures);
+            let mut all = Vec::from_iter(own().flat_map(explain));
+            let is_late = |cluster: u8| session.clusters()[usize::from(cluster)].exceeds_budget();
+            // Harm that has been explained stays so until the second runs have caught up.
+            for new in all.iter_mut().filter(|new| is_late(new.cluster)) {
+                let is_same = |old: &&Explanation| (old.cluster, old.began_ns) == (new.cluster, new.began_ns);
+                if let Some(old) =
+                    self.sent.explanations.iter().find(is_same).filter(|old| !old.effects.is_empty())
+                {
+                    new.clone_from(old);
+                }
+            }
+            self.sent.explanations = all;
+            self.sent.explained = own().all(|(_, run)| !run.exceeds_budget()).then_some(state);
         }
-        self.sent.explained.iter().flat_map(|(_, all)| all).cloned().collect()
+        self.sent.explanations.clone()
     }
 
-    pub(super) fn frame(&mut self) -> Option<Frame> {
+    /// Builds a frame. While the run moves, its explanations can lag, so that they never hold up the playback.
+    pub(super) fn frame(&mut self, is_moving: bool) -> Option<Frame> {
+        let can_lag = is_moving && !self.session.as_ref()?.is_over();
+        self.budget_second_runs(can_lag.then_some(SECOND_RUN_EVENTS));
+        let frame = self.build_frame();
+        self.budget_second_runs(None);
+        frame
+    }
+
+    fn budget_second_runs(&self, events: Option<u64>) {
+        self.session.iter().flat_map(Session::clusters).for_each(|run| run.budget_second_runs(events));
+    }
+
+    fn build_frame(&mut self) -> Option<Frame> {
         let session = self.session.as_ref()?;
         let reset = self.sent.leaps != Some(session.leaps());
         if reset {
@@ -104,7 +136,7 @@ impl Driver {
         let mut frame = Frame {
             time_ns: session.now().0,
             frontier_ns: session.frontier().0,
-            playing: self.playing || self.fast_forward.is_some(),
+            playing: self.is_moving(),
             leads_to_ns: self.fast_forward.map(|fast_forward| leads_to(Some(fast_forward), session).0),
             finished: session.is_over(),
             speed: self.speed,

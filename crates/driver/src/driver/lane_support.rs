@@ -65,7 +65,8 @@ impl Driver {
         let explains = self.explains && self.has_extensions();
         // The lanes' rings and shard maps change apart from each other, so the leader chooses the key for all.
         let key = self.sent.key.as_ref().map(|key| key.name.clone()).unwrap_or_default();
-        Watched { series_from, inspected: self.inspected, billed: self.billed, explains, key }
+        let is_moving = self.is_moving();
+        Watched { series_from, inspected: self.inspected, billed: self.billed, explains, is_moving, key }
     }
 
     /// Executes a serialized instruction from the coordinating worker, and returns this worker's progress.
@@ -95,7 +96,7 @@ impl Driver {
             self.explains = watched.explains;
             self.follow_key(watched.key);
             self.sent.buckets = watched.series_from as usize;
-            self.frame()
+            self.frame(watched.is_moving)
         });
         let session = self.session.as_ref()?;
         let runs = || session.clusters().iter();

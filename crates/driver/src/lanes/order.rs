@@ -38,6 +38,8 @@ pub struct Watched {
     pub inspected: Option<(u8, u16)>,
     pub billed: Option<u8>,
     pub explains: bool,
+    /// Whether the run is playing or fast-forwarding.
+    pub is_moving: bool,
     /// The name of the followed key.
     pub key: String,
 }

@@ -31,6 +31,7 @@ mod operator_statements;
 mod page_cache;
 mod paths;
 mod pbs;
+mod playback;
 mod purged_deletes;
 mod quorums;
 mod raft;

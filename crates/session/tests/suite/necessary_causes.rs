@@ -243,6 +243,44 @@ fn only_two_large_second_runs_stay_in_memory_and_the_explanation_stays_the_same(
 }
 
 #[test]
+fn second_runs_within_a_budget_catch_up_and_give_the_same_causes() {
+    let crash = |at_ms: u64| json!({"at_ms": at_ms, "do": {"crash": {"nodes": {"nodes": ["db-mysql-1-1"]}}}});
+    let mut large = drawn("people>app app>db");
+    (large["workload"]["rate_per_s"], large["duration_ms"]) = (2_000.into(), 21_000.into());
+    large["faults"] = json!([crash(1_000), crash(1_000), crash(1_500)]);
+    for file in [with_pauses(40), large] {
+        let open = || Session::open(scenario(&file), None, Vec::new(), None).unwrap();
+        let (mut limited, mut unlimited, mut interruptions) = (open(), open(), 0);
+        for second in (2..=20).step_by(3) {
+            limited.run_until(SimTime::from_ms(second * 1_000));
+            unlimited.run_until(limited.now());
+            let run = &limited.clusters()[0];
+            loop {
+                let before = run.second_run_events();
+                run.budget_second_runs(Some(1_000));
+                run.causes();
+                assert!(run.second_run_events() < before + 2_000);
+                if !run.exceeds_budget() {
+                    break;
+                }
+                interruptions += 1;
+                let (runs, events) = (run.second_run_count(), run.second_run_events());
+                assert!(
+                    interruptions < 10_000,
+                    "{runs} runs do not catch up with {second} s in {events} events"
+                );
+            }
+            assert_eq!(run.causes(), unlimited.clusters()[0].causes(), "at {second} s");
+        }
+        let [own, other] = [limited, unlimited].map(|session| session.clusters()[0].second_run_events());
+        assert!(
+            interruptions > 10 && own <= 3 * other,
+            "{interruptions} interruptions, {own} and {other} events"
+        );
+    }
+}
+
+#[test]
 fn only_two_second_runs_of_a_large_ring_stay_in_memory() {
     let pause = |node: u32| during(json!({"pause": {"nodes": {"nodes": [format!("db-ring-{node}")]}}}));
     let mut file = drawn("people>db");

@@ -174,7 +174,9 @@ pub fn explain(
         // A failure is diagnosed when its bucket ends, and the run may be paused before that.
         let is_undiagnosed =
             causes.is_empty() && !is_over && crate::answers::since_last_bucket(run).failures() > 0;
+        let is_latest = group.as_ref().is_some_and(|own| own.end == run.injected_faults().len());
         let is_pending = is_undiagnosed
+            || is_latest && run.exceeds_budget()
             || run.pending_faults().iter().any(|fault| group.as_ref().is_some_and(|own| own.contains(fault)));
         // Requests that fail while draining may do so because a fault ends then, so the heading uses the
         // drained run's times.
