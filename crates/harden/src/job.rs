@@ -36,9 +36,13 @@ pub struct Done(pub(crate) Outcome);
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub(crate) enum Task {
     /// Lists the single-fault schedules that a search would try.
-    Plan(SearchRequest),
-    /// Runs the design under a fault schedule, and checks the promises. Unless `is_whole` is set, the run
-    /// stops early if all promises hold with a margin at the end of the recovery period after the faults.
+    Plan {
+        search: SearchRequest,
+        promises: Vec<Promise>,
+    },
+    /// Runs the design under a fault schedule, checks the promises, and explains the run. Unless `is_whole` is set, a
+    /// faster run without explanations comes first. It settles the task if all promises hold with a margin, either after
+    /// the recovery from the faults or at its end.
     Try {
         search: SearchRequest,
         promises: Vec<Promise>,
@@ -61,7 +65,7 @@ pub(crate) enum Outcome {
     Tried(Trial),
     Priced(Price),
     Searched(rig::Done),
-    /// The run kept all promises with a margin, and was stopped early.
+    /// The run kept all promises with a margin, and was not explained.
     Kept,
     /// The job cannot run, for example because the design lacks the nodes that the faults target.
     Impossible,
@@ -140,33 +144,47 @@ pub struct Price {
     pub false_failovers: u32,
 }
 
-/// Executes jobs, and caches the last search's warmed-up simulation.
+/// Executes jobs, and keeps the warmed-up simulations of the latest scenario.
 #[derive(Default)]
 pub struct Worker {
-    rig: Option<(SearchRequest, Rig)>,
+    rigs: Vec<(SearchRequest, Vec<Promise>, Rig)>,
 }
 
 impl Worker {
     pub fn work(&mut self, Job(task): Job) -> Done {
         let outcome = match task {
-            Task::Plan(search) => plan(&search).map(Outcome::Planned),
-            Task::Try { search, promises, faults, is_whole } => trial(&search, &promises, faults, is_whole),
+            Task::Plan { search, promises } => self.rig(&search, &promises).map(plan).map(Outcome::Planned),
+            Task::Try { search, promises, faults, is_whole } => {
+                let rig = if is_whole { None } else { self.rig(&search, &promises) };
+                if rig.is_some_and(|rig| keeps_with_margin(rig, &promises, &faults)) {
+                    Some(Outcome::Kept)
+                } else {
+                    trial(&search, &promises, faults)
+                }
+            }
             Task::Own { search, promises } => run_unchanged(&search, &promises),
             Task::Price(search) => price(search).map(Outcome::Priced),
             Task::Search(search, job) => {
-                let known = self.rig.take().filter(|(known, _)| *known == search);
-                self.rig = known.or_else(|| Rig::new(&search).ok().map(|rig| (search, rig)));
-                self.rig.as_mut().map(|(_, rig)| Outcome::Searched(rig.work(&job)))
+                self.rig(&search, &[search.promise]).map(|rig| Outcome::Searched(rig.work(&job)))
             }
         };
         Done(outcome.unwrap_or(Outcome::Impossible))
     }
+
+    fn rig(&mut self, search: &SearchRequest, promises: &[Promise]) -> Option<&mut Rig> {
+        self.rigs.retain(|(known, checked, _)| {
+            if checked == promises { known == search } else { known.scenario == search.scenario }
+        });
+        if self.rigs.iter().all(|(_, checked, _)| checked != promises) {
+            self.rigs.push((search.clone(), promises.to_vec(), Rig::checking(search, promises).ok()?));
+        }
+        self.rigs.iter_mut().find(|(_, checked, _)| checked == promises).map(|(.., rig)| rig)
+    }
 }
 
-fn plan(search: &SearchRequest) -> Option<Vec<(Spot, Schedule)>> {
-    let setup = SearchSetup::new(search).ok()?;
-    let schedules = Rig::new(search).ok()?.single_faults().into_iter();
-    Some(schedules.map(|faults| (spot_of(&setup, &faults[0].fault), faults)).collect())
+fn plan(rig: &mut Rig) -> Vec<(Spot, Schedule)> {
+    let schedules = rig.single_faults().into_iter();
+    schedules.map(|faults| (spot_of(rig.setup(), &faults[0].fault), faults)).collect()
 }
 
 /// Returns the part or zone that a fault targets. For a fault with several sides, such as a partition, uses
@@ -204,26 +222,25 @@ fn run_unchanged(search: &SearchRequest, promises: &[Promise]) -> Option<Outcome
     Some(Outcome::Tried(explain(&setup, &session, scenario, promises, faults)))
 }
 
-fn trial(search: &SearchRequest, promises: &[Promise], faults: Schedule, is_whole: bool) -> Option<Outcome> {
+fn keeps_with_margin(rig: &mut Rig, promises: &[Promise], faults: &Schedule) -> bool {
+    let setup = rig.setup();
+    let ends_ms = setup.with_operations(faults).into_iter().map(|one| one.at_ms + one.for_ms.unwrap_or(0.0));
+    let recovered_ms = ends_ms.fold(0.0, f64::max) + setup.aftermath_ms.unwrap_or(RECOVERY_MS);
+    let early =
+        if faults.is_empty() { SimTime::MAX } else { SimTime::ZERO + SimDuration::from_ms_f64(recovered_ms) };
+    setup.can_run(faults)
+        && rig.passes(faults, early, |run, script| {
+            let mut margins = promises.iter().map(|promise| Margin::of(*promise, run, script));
+            margins.all(|margin| margin.verdict == Verdict::Kept && !margin.is_near_miss)
+        })
+}
+
+fn trial(search: &SearchRequest, promises: &[Promise], faults: Schedule) -> Option<Outcome> {
     let setup = SearchSetup::new(search).ok().filter(|setup| setup.can_run(&faults))?;
     let mut scenario = setup.scenario_with(&faults);
     scenario.checks.promises = promises.iter().map(Promise::to_string).collect();
     scenario.question.clear();
     let mut session = open(scenario.clone())?;
-    if !is_whole && !faults.is_empty() {
-        let lifted_ms =
-            scenario.faults.iter().map(|one| one.at_ms + one.for_ms.unwrap_or(0.0)).fold(0.0, f64::max);
-        let enough =
-            SimTime::ZERO + SimDuration::from_ms_f64(lifted_ms + setup.aftermath_ms.unwrap_or(RECOVERY_MS));
-        session.run_until(enough.min(session.end()));
-        let is_kept = |promise: &Promise| {
-            let margin = Margin::of(*promise, &session);
-            margin.verdict == Verdict::Kept && !margin.is_near_miss
-        };
-        if promises.iter().all(is_kept) {
-            return Some(Outcome::Kept);
-        }
-    }
     session.run_until(session.end());
     Some(Outcome::Tried(explain(&setup, &session, scenario, promises, faults)))
 }
@@ -240,7 +257,7 @@ fn explain(
     let mut own = causes(run, &figures(session, run));
     own.retain(|cause| cause.fault.is_some() || faults.is_empty());
     let judged = |promise: &Promise| {
-        let Margin { verdict, said, is_near_miss, budget } = Margin::of(*promise, session);
+        let Margin { verdict, said, is_near_miss, budget } = Margin::of(*promise, run, session.script());
         let needs_fix = verdict == Verdict::Broken || is_near_miss;
         let cures = if needs_fix { cures(setup, session, &faults, *promise) } else { Vec::new() };
         Judged { promise: *promise, verdict, is_near_miss, budget, is_marginal: false, cures, said }

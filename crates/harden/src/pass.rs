@@ -1,7 +1,7 @@
 //! Runs a design under each single fault, and finds for each part the first fault that violates a promise.
 
 use crate::job::{Judged, Outcome, Spot, Task, Trial};
-use crate::report::{Progress, Step};
+use crate::report::Progress;
 use crate::request::Request;
 use faultline_engine::random::mix;
 use faultline_jobs::fingerprint;
@@ -32,12 +32,24 @@ pub(crate) struct Obstacle {
     pub trial: Trial,
 }
 
+/// A choice among the durations with which each single fault is planned.
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Durations {
+    All,
+    /// Only the longest. It finds nearly all counterexamples, in a quarter of the runs.
+    #[default]
+    Longest,
+    /// All but the longest, to complete an earlier pass over the same design.
+    Shorter,
+}
+
 /// Options for one test pass over a design's single faults: which targets to test or skip, which counterexamples to
 /// rerun, whether to stop at the first, and whether to fill the table of weak spots.
 #[derive(Clone, Default)]
 pub(crate) struct Scope {
     /// The fault targets to test, or `None` for all. The fault-free baseline is always run.
     pub spots: Option<BTreeSet<Spot>>,
+    pub durations: Durations,
     pub skipped: BTreeSet<Target>,
     /// The targets and promise groups for which a narrow margin is accepted, so that only a violation counts.
     pub without_margin: BTreeSet<Target>,
@@ -50,7 +62,22 @@ pub(crate) struct Scope {
 
 impl Scope {
     pub fn table() -> Scope {
-        Scope { is_table: true, ..Scope::default() }
+        Scope { is_table: true, durations: Durations::All, ..Scope::default() }
+    }
+
+    fn has(&self, spot: &Spot) -> bool {
+        self.spots.as_ref().is_none_or(|spots| spots.contains(spot))
+    }
+
+    /// Returns the schedules of a plan that are in scope. A plan lists each fault with its longest duration first.
+    fn selected(&self, mut planned: Vec<(Spot, Schedule)>) -> Vec<(Spot, Schedule)> {
+        let mut seen = BTreeSet::new();
+        planned.retain(|(spot, faults)| {
+            let is_longest = seen.insert(fingerprint(&(&faults[0].fault, faults[0].at_ms)));
+            let own = if is_longest { Durations::Longest } else { Durations::Shorter };
+            self.has(spot) && [Durations::All, own].contains(&self.durations)
+        });
+        planned
     }
 }
 
@@ -62,6 +89,7 @@ pub(crate) struct Tester {
 }
 
 impl Tester {
+    /// Returns the task that runs some faults to the end, and explains the run.
     pub fn task(&self, scenario: &Scenario, (spot, group): &Target, faults: &Schedule, seed: u64) -> Task {
         let promises = self.request.groups().swap_remove(*group);
         let mut search = self.request.search(scenario, promises[0]);
@@ -69,27 +97,26 @@ impl Tester {
         if *spot == Spot::Own {
             return Task::Own { search, promises: self.request.promises.clone() };
         }
-        Task::Try {
-            search,
-            promises,
-            faults: faults.clone(),
-            is_whole: self.progress.borrow().step == Step::Table,
-        }
+        Task::Try { search, promises, faults: faults.clone(), is_whole: true }
     }
 
     /// Runs the faults in `scope`, and returns the first counterexample for each target and group of
     /// promises.
     pub async fn pass(&self, scenario: &Scenario, scope: Scope) -> Vec<Obstacle> {
         let (groups, seed) = (self.request.groups(), scenario.seed);
-        let plan =
-            |group: usize| self.queue.submit(Task::Plan(self.request.search(scenario, groups[group][0])));
+        let plan = |group: usize| {
+            let promises = groups[group].clone();
+            self.queue.submit(Task::Plan { search: self.request.search(scenario, promises[0]), promises })
+        };
         let mut open: VecDeque<(Target, Pending<Task, Outcome>)> = VecDeque::new();
         let mut submit = |target: Target, faults: &Schedule, seed: u64| {
             if !scope.skipped.contains(&target) || target.0 == Spot::Nothing {
-                open.push_back((
-                    target.clone(),
-                    self.queue.submit(self.task(scenario, &target, faults, seed)),
-                ));
+                let mut task = self.task(scenario, &target, faults, seed);
+                // The table also explains the runs that keep their promises.
+                if let Task::Try { is_whole, .. } = &mut task {
+                    *is_whole = scope.is_table;
+                }
+                open.push_back((target, self.queue.submit(task)));
             }
         };
         // Show the table's first row early: it waits only for the jobs of the first group of promises.
@@ -107,10 +134,7 @@ impl Tester {
                 submit((Spot::Nothing, group), &Vec::new(), seed);
             }
             let Outcome::Planned(schedules) = plan.await else { continue };
-            for (spot, faults) in schedules
-                .into_iter()
-                .filter(|(spot, _)| scope.spots.as_ref().is_none_or(|spots| spots.contains(spot)))
-            {
+            for (spot, faults) in scope.selected(schedules) {
                 let rank = *ranks.entry((spot.clone(), group)).and_modify(|rank| *rank += 1).or_insert(0);
                 if scope.is_table && group == 0 && rank == 0 && ranks.len() == 1 {
                     submit((spot, group), &faults, seed);
@@ -119,11 +143,14 @@ impl Tester {
                 }
             }
         }
-        if scope.spots.as_ref().is_none_or(|spots| spots.contains(&Spot::Own)) {
+        if scope.has(&Spot::Own) && scope.durations != Durations::Shorter {
             submit((Spot::Own, 0), &Vec::new(), seed);
         }
-        // Schedule round-robin: every part's first run comes before any part's second.
-        planned.sort_by_key(|(rank, ..)| *rank);
+        // Schedule round-robin: every part's first run comes before any part's second. Shorter faults stay in the order
+        // of the plan, in which a run can go on from the previous one.
+        if scope.durations != Durations::Shorter {
+            planned.sort_by_key(|(rank, ..)| *rank);
+        }
         planned.into_iter().for_each(|(_, target, faults)| submit(target, &faults, seed));
 
         let (mut obstacles, mut broken_at_baseline) = (Vec::new(), Vec::<Promise>::new());
@@ -214,12 +241,7 @@ impl Tester {
                 let (mut faults, later_ms) =
                     (trial.faults.clone(), mix(step ^ fingerprint(&trial.faults)) % 1_000);
                 faults.iter_mut().for_each(|fault| fault.at_ms += later_ms as f64);
-                let mut task = self.task(scenario, target, &faults, trial.seed.wrapping_add(step));
-                // Counts are compared across runs, so all runs need the same length.
-                if let Task::Try { is_whole, .. } = &mut task {
-                    *is_whole = true;
-                }
-                task
+                self.task(scenario, target, &faults, trial.seed.wrapping_add(step))
             });
             for pending in Vec::from_iter(tasks.map(|task| self.queue.submit_first(task))).into_iter().rev() {
                 match pending.await {

@@ -2,7 +2,7 @@
 //! with full searches.
 
 use crate::job::{Judged, Outcome, Spot, Task};
-use crate::pass::{Obstacle, Scope, Target, Tester};
+use crate::pass::{Durations, Obstacle, Scope, Target, Tester};
 use crate::report::{Repair, Step};
 use crate::request::Request;
 use faultline_fixes::Change;
@@ -47,7 +47,7 @@ struct Repairer {
     /// The targets and promise groups that pass only narrowly, and for which no fix is left that widens the
     /// margin.
     without_margin: BTreeSet<Target>,
-    /// Counterexamples found by full searches. Every later pass reruns them.
+    /// Counterexamples that the longest single faults did not find. Every later pass reruns them.
     known: Vec<Obstacle>,
     /// This repair's index in `Progress::repairs`.
     index: usize,
@@ -72,21 +72,21 @@ impl Bench for Repairer {
         };
     }
 
-    /// Reruns the faults that target a changed part or the target of a `treated` counterexample, and returns the
-    /// counterexamples that remain.
+    /// Reruns the `treated` counterexamples, and the longest faults at their targets and at the changed parts. Returns
+    /// the counterexamples that remain.
     async fn retest(&mut self, before: &[Change], changes: &[Change], treated: &[Obstacle]) -> Vec<Obstacle> {
         let request = &self.tester.request;
         let (before, after) = (request.design_with(before), request.design_with(changes));
         let changed =
             after.drawn().parts.iter().filter(|(key, part)| before.drawn().parts.get(*key) != Some(part));
-        let treated = treated.iter().map(|obstacle| obstacle.target.0.clone());
-        let spots = Some(changed.map(|(key, _)| Spot::Part(key.clone())).chain(treated).collect());
+        let treated_spots = treated.iter().map(|obstacle| obstacle.target.0.clone());
+        let spots = Some(changed.map(|(key, _)| Spot::Part(key.clone())).chain(treated_spots).collect());
         self.step(Step::Fixing { fixes: changes.len() });
-        self.tester.pass(&request.scenario_with(changes), Scope { spots, ..self.scope() }).await
+        self.tester.pass(&request.scenario_with(changes), Scope { spots, ..self.scope(treated) }).await
     }
 
     /// Returns a counterexample that shows a fix to be needed, if there is one under the changes `fewer`. Of the single
-    /// faults, runs only those that target the fix's part or its counterexample's target.
+    /// faults, runs only the longest that target the fix's part or its counterexample's target.
     async fn obstacle_without(
         &mut self,
         fewer: &[Change],
@@ -94,7 +94,8 @@ impl Bench for Repairer {
     ) -> Option<Obstacle> {
         let spots = Some([witness.target.0.clone(), Spot::Part(change.part.clone())].into());
         // A fix that widens a margin stays, even if the margin is still too narrow.
-        let scope = Scope { spots, ends_at_first: true, without_margin: BTreeSet::new(), ..self.scope() };
+        let scope = self.scope(std::slice::from_ref(witness));
+        let scope = Scope { spots, ends_at_first: true, without_margin: BTreeSet::new(), ..scope };
         self.tester.pass(&self.tester.request.scenario_with(fewer), scope).await.pop()
     }
 
@@ -145,15 +146,20 @@ impl Repairer {
         let mut list = FixList::new(request.design(), request.deadline_ms(), request.promises.clone());
         self.step(Step::TryingAll);
 
-        let mut is_minimal = false;
+        // The durations of the single faults that the minimised list has faced.
+        let mut tested = None;
         loop {
-            if list.extend(&mut self, obstacles.clone()).await || !is_minimal {
+            if list.extend(&mut self, obstacles.clone()).await || tested.is_none() {
                 self.step(Step::TakingOut);
                 list.take_out(&mut self).await;
                 self.step(Step::TryingAll);
                 let scope = Scope { known: self.known.clone(), ..Scope::default() };
                 obstacles = self.tester.pass(&request.scenario_with(&list.changes()), scope).await;
-                is_minimal = true;
+                tested = Some(Durations::Longest);
+                continue;
+            }
+            if tested.replace(Durations::All) == Some(Durations::Longest) {
+                self.try_shorter_faults(&request.scenario_with(&list.changes()), &mut obstacles).await;
                 continue;
             }
             list.group_by_part();
@@ -169,11 +175,29 @@ impl Repairer {
         }
     }
 
-    fn scope(&self) -> Scope {
+    /// Completes a pass over the longest faults, which has found `obstacles`.
+    async fn try_shorter_faults(&mut self, scenario: &Scenario, obstacles: &mut Vec<Obstacle>) {
+        let is_broken = |obstacle: &Obstacle| obstacle.trial.verdict() == Verdict::Broken;
+        let broken = obstacles.iter().filter(|known| is_broken(known)).map(|known| known.target.clone());
+        let scope = Scope { durations: Durations::Shorter, skipped: broken.collect(), ..Scope::default() };
+        for found in self.tester.pass(scenario, scope).await {
+            obstacles.retain(|marginal| marginal.target != found.target || !is_broken(&found));
+            if obstacles.iter().all(|other| other.target != found.target) {
+                self.known.push(found.clone());
+                obstacles.push(found);
+            }
+        }
+    }
+
+    /// Returns the scope of a pass that begins with the `recent` counterexamples.
+    fn scope(&self, recent: &[Obstacle]) -> Scope {
+        // Every pass has the fault-free run, and one for the spot `Own` has the scenario's faults.
+        let recent =
+            recent.iter().filter(|one| matches!(one.target.0, Spot::Part(_) | Spot::Zone(_) | Spot::Load));
         Scope {
             skipped: self.given_up.clone(),
             without_margin: self.without_margin.clone(),
-            known: self.known.clone(),
+            known: recent.chain(&self.known).cloned().collect(),
             ..Scope::default()
         }
     }

@@ -9,7 +9,7 @@ use faultline_engine::SimDuration;
 use faultline_measure::recorder::Counts;
 use faultline_report::promises::PromiseStatus;
 use faultline_scenario::promise::Promise;
-use faultline_session::Session;
+use faultline_session::schedule::FaultSchedule;
 use faultline_words::explanation::Names;
 
 /// A run that uses more than this fraction of a promise's limit is a near miss: another seed could violate
@@ -31,10 +31,9 @@ pub struct Margin {
 }
 
 impl Margin {
-    /// Judges a session's first design as it is now.
-    pub fn of(promise: Promise, session: &Session) -> Margin {
-        let run = &session.clusters()[0];
-        let status = PromiseStatus::of(promise, run, session.script());
+    /// Judges a run as it is now.
+    pub fn of(promise: Promise, run: &ClusterRun, script: &FaultSchedule) -> Margin {
+        let status = PromiseStatus::of(promise, run, script);
         Margin {
             verdict: status.verdict(),
             said: Names::of(run).put_into(&status.said),

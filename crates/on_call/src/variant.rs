@@ -187,7 +187,8 @@ fn run_with_fix(
     let usd = |session: &Session| session.clusters()[0].summary(session.now()).cost.usd_per_month;
     Ok(Mended {
         label: mend.label.clone(),
-        holds: Margin::of(incident.promise, &session).verdict == Verdict::Kept,
+        holds: Margin::of(incident.promise, &session.clusters()[0], session.script()).verdict
+            == Verdict::Kept,
         damage: Damage::of(&monitoring),
         more_usd_per_month: usd(&session) - usd(night),
     })

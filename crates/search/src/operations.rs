@@ -74,7 +74,7 @@ pub(super) fn planned(faults: &[ScheduledFault], directory: &Directory) -> Sched
 impl SearchSetup {
     /// Returns the planned operations followed by `faults`, so that the operations have the same numbers in
     /// every run.
-    pub(super) fn with_operations(&self, faults: &Schedule) -> Schedule {
+    pub fn with_operations(&self, faults: &Schedule) -> Schedule {
         [self.scenario.faults.as_slice(), faults].concat()
     }
 

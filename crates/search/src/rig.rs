@@ -89,9 +89,19 @@ pub struct Rig {
 
 impl Rig {
     pub fn new(request: &SearchRequest) -> Result<Rig, SearchError> {
-        let setup = SearchSetup::new(request)?;
+        Rig::checking(request, &[request.promise])
+    }
+
+    /// Creates a rig whose runs have the checkers for all of `promises`.
+    pub fn checking(request: &SearchRequest, promises: &[Promise]) -> Result<Rig, SearchError> {
+        let mut setup = SearchSetup::new(request)?;
+        setup.scenario.checks.promises = promises.iter().map(Promise::to_string).collect();
         let calm = Session::open(setup.scenario.clone(), None, Vec::new(), None)?;
         Ok(Rig { request: request.clone(), setup, calm, forks: Forks::default(), shared: SimDuration::ZERO })
+    }
+
+    pub fn setup(&self) -> &SearchSetup {
+        &self.setup
     }
 
     /// Returns how much simulated time was skipped by resuming from cached snapshots, counted from each run's
@@ -125,10 +135,51 @@ impl Rig {
         super::single_faults::schedules(&self.setup, &self.survey(state, &script))
     }
 
+    /// Runs a fault schedule, and returns whether `is_fine` accepts the run at `early`, or else at its end.
+    pub fn passes(
+        &mut self,
+        faults: &Schedule,
+        early: SimTime,
+        is_fine: impl Fn(&ClusterRun, &FaultSchedule) -> bool,
+    ) -> bool {
+        let script = FaultSchedule::new(&self.setup.with_operations(faults), &[]);
+        let end = moment(self.setup.duration_ms(faults));
+        let mut state = self.resume(faults, &script, early.min(end), |_| true);
+        self.run_and_fork(&mut state, &script, early.min(end));
+        if is_fine(&state.clusters[0], &script) {
+            return true;
+        }
+        early < end && {
+            state.run_until(end, &script);
+            is_fine(&state.clusters[0], &script)
+        }
+    }
+
+    /// Returns the latest known state of a schedule's run, up to `until`, that `is_usable` accepts.
+    fn resume(
+        &mut self,
+        faults: &Schedule,
+        script: &FaultSchedule,
+        until: SimTime,
+        is_usable: impl Fn(&State) -> bool,
+    ) -> State {
+        let begin = begin_of(faults);
+        let mut state =
+            match self.forks.latest(script, until).filter(|fork| fork.now > begin && is_usable(fork)) {
+                Some(fork) => {
+                    self.shared = self.shared + fork.now.since(begin);
+                    fork
+                }
+                None => self.calm_until(begin, script),
+            };
+        state.clusters[0].end_at(moment(self.setup.duration_ms(faults)));
+        state
+    }
+
     fn trial(&mut self, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
         let script = FaultSchedule::new(&self.setup.with_operations(faults), &[]);
         let (promise, end) = (self.setup.promise, moment(self.setup.duration_ms(faults)));
-        let begin = moment(faults.first().map_or(0.0, |first| first.at_ms));
+        let begin = begin_of(faults);
         let operations = self.setup.scenario.faults.iter().map(|operation| operation.at_ms);
         let lifted_ms = faults.iter().map(end_ms).chain(operations).fold(0.0, f64::max);
         let aftermath_ms = self.setup.aftermath_ms.filter(|_| !is_whole);
@@ -138,15 +189,8 @@ impl Rig {
         };
         // A trial ends at the same time whichever fork it resumed: no fork is past that time, and strides
         // count from zero.
-        let fork = self.forks.latest(&script, look_ms.map_or(enough, moment));
-        let mut state = match fork.filter(|fork| fork.now > begin && !is_certain(fork)) {
-            Some(fork) => {
-                self.shared = self.shared + fork.now.since(begin);
-                fork
-            }
-            None => self.calm_until(begin, &script),
-        };
-        state.clusters[0].end_at(end);
+        let mut state =
+            self.resume(faults, &script, look_ms.map_or(enough, moment), |fork| !is_certain(fork));
         let is_surveyed = faults.is_empty() && self.request.has_pass();
         let lineage = look_ms.map(|look_ms| self.look(&mut state, &script, look_ms, is_surveyed));
         while state.now < enough && !is_certain(&state) {
@@ -187,8 +231,7 @@ impl Rig {
         while let Some((at, _)) = script.act_after(state.acts_done).filter(|(at, _)| *at <= until) {
             let last = state.acts_done.checked_sub(1).and_then(|last| script.act_after(last));
             let is_new = state.now.0 + 1 < at.0 && last.is_some_and(|(last, _)| at.since(last) >= STRIDE);
-            // Single-fault schedules rarely share a prefix.
-            if is_new && self.setup.model.in_all > 1 {
+            if is_new {
                 state.run_until(SimTime(at.0 - 1), script);
                 self.forks.keep(script, state);
             }
@@ -252,6 +295,10 @@ pub(super) fn finished(scenario: Scenario, cluster: usize) -> Result<Session, Sc
     session.keep_only(cluster);
     session.run_until(session.end());
     Ok(session)
+}
+
+fn begin_of(faults: &Schedule) -> SimTime {
+    moment(faults.first().map_or(0.0, |first| first.at_ms))
 }
 
 pub(super) fn moment(ms: f64) -> SimTime {

@@ -296,8 +296,11 @@ impl SearchSetup {
     /// Returns whether the fault model allows a schedule and it passes scenario validation. Much slower than
     /// [`Self::allows`].
     pub fn can_run(&self, schedule: &Schedule) -> bool {
-        self.allows(schedule)
-            && schedule.iter().all(|one| validate_command(&self.scenario, &one.fault, None).is_ok())
+        self.allows(schedule) && schedule.iter().all(|one| self.is_valid(&one.fault))
+    }
+
+    pub(super) fn is_valid(&self, fault: &FaultSpec) -> bool {
+        validate_command(&self.scenario, fault, None).is_ok()
     }
 
     fn may_happen(&self, fault: &FaultSpec) -> bool {

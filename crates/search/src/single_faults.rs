@@ -80,6 +80,7 @@ struct Strike {
 pub(super) fn schedules(setup: &SearchSetup, roles: &[Role]) -> Vec<Schedule> {
     let kinds = KINDS.into_iter().filter(|kind| setup.model.kinds.contains(kind));
     let mut strikes: Vec<Strike> = kinds.flat_map(|kind| strikes(setup, roles, kind)).collect();
+    strikes.retain(|strike| setup.is_valid(&strike.fault));
     strikes.sort_by_key(|strike| strike.rank);
     let (usual_ms, shortest_ms) = (setup.usual_ms, setup.model.shortest_ms);
     let middle_ms = Some(libm::floor(usual_ms * MIDDLE)).filter(|ms| *ms > 2.0 * shortest_ms);
@@ -100,7 +101,7 @@ pub(super) fn schedules(setup: &SearchSetup, roles: &[Role]) -> Vec<Schedule> {
     };
     let mut seen = BTreeSet::new();
     let all = longest.chain(shortest).chain(between).chain(at_timers).map(schedule);
-    all.filter(|schedule| seen.insert(fingerprint(schedule)) && setup.can_run(schedule)).collect()
+    all.filter(|schedule| seen.insert(fingerprint(schedule)) && setup.allows(schedule)).collect()
 }
 
 /// Whether a kind of fault takes effect at once, and so starts the timers that watch a node.

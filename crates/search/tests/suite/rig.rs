@@ -1,11 +1,13 @@
 //! Checks that a rig's shortcuts do not change any result.
 
 use crate::known_designs::known;
-use faultline_engine::SimDuration;
+use faultline_engine::{SimDuration, SimTime};
 use faultline_scenario::Scenario;
 use faultline_search::rig::{Done, Job, Rig, Tried};
 use faultline_search::{Schedule, SearchRequest, find, judge};
+use faultline_session::Session;
 use serde_json::{from_value, json};
+use std::cell::RefCell;
 
 fn tried(rig: &mut Rig, faults: &Schedule, look_ms: Option<f64>, is_whole: bool) -> Tried {
     match rig.work(&Job::Try { faults: faults.clone(), look_ms, is_whole }) {
@@ -47,6 +49,26 @@ fn a_trial_goes_on_from_an_earlier_one_as_far_as_they_are_alike() {
         assert_eq!(tried(&mut rig, &faults, look_ms, false), alone, "{faults:?}");
         assert_eq!(rig.shared(), SimDuration(before.0 + SimDuration::from_ms(shared_ms).0.saturating_sub(1)));
     }
+}
+
+#[test]
+fn a_screened_run_is_the_run_of_its_scenario() {
+    let mut rig = Rig::new(&known("Synchronous replication with")).expect("it runs");
+    for for_ms in [1_000, 4_000, 9_000, 2_000] {
+        let (faults, early) = (crashes(&[(1, 2_000, for_ms)]), SimTime::from_ms(12_000));
+        let mut session = Session::open(rig.setup().scenario_with(&faults), None, Vec::new(), None).unwrap();
+        let expected = [early, session.end()].map(|time| {
+            session.run_until(time);
+            session.clusters()[0].trace_hash()
+        });
+        let seen = RefCell::new(Vec::new());
+        assert!(!rig.passes(&faults, early, |run, _| {
+            seen.borrow_mut().push(run.trace_hash());
+            false
+        }));
+        assert_eq!(seen.take(), expected, "{for_ms} ms");
+    }
+    assert!(rig.shared() > SimDuration::from_ms(5_000));
 }
 
 #[test]
