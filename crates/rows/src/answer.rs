@@ -1,10 +1,10 @@
 //! What a statement gives back.
 
-use crate::key::{IndexId, Key, checksum, encode};
+use crate::key::{IndexId, Key, checksum, encode_binary};
 use crate::pages::Visit;
 use crate::program::Schema;
 use crate::store::Mark;
-use crate::value::{Collation, Row, bytes_of};
+use crate::value::{Row, bytes_of};
 use std::fmt;
 use std::rc::Rc;
 
@@ -189,11 +189,7 @@ impl Answer {
     pub fn digest(&self) -> u64 {
         let Ok(output) = &self.result else { return 0 };
         let mut bytes = output.affected.unwrap_or(u64::MAX).to_be_bytes().to_vec();
-        output
-            .rows
-            .iter()
-            .flat_map(|row| row.iter())
-            .for_each(|value| encode(value, Collation::Binary, &mut bytes));
+        output.rows.iter().flat_map(|row| row.iter()).for_each(|value| encode_binary(value, &mut bytes));
         checksum(&bytes)
     }
 

@@ -7,6 +7,7 @@
 use crate::time::DAY_US;
 use crate::value::{Collation, Value};
 use bigdecimal::{BigDecimal, RoundingMode, Signed, ToPrimitive, Zero};
+use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::fmt;
 use std::rc::Rc;
@@ -182,6 +183,21 @@ pub fn encoded(value: &Value, collation: Collation) -> Vec<u8> {
 
 /// Appends the bytes of a value in ascending order, with `NULL` last.
 pub fn encode(value: &Value, collation: Collation, out: &mut Vec<u8>) {
+    match collation {
+        Collation::Binary => encode_binary(value, out),
+        Collation::Insensitive => encode_with(value, &|text| collation.sort_key(text).into(), out),
+    }
+}
+
+/// Like [`encode`] with the binary collation, which needs no Unicode tables.
+pub fn encode_binary(value: &Value, out: &mut Vec<u8>) {
+    encode_with(value, &|text| text.as_bytes().into(), out);
+}
+
+/// Returns bytes that sort as a text does.
+type SortKey<'f> = &'f dyn Fn(&str) -> Cow<[u8]>;
+
+fn encode_with(value: &Value, sort_key: SortKey, out: &mut Vec<u8>) {
     let other = |bytes: &[u8], out: &mut Vec<u8>| out.extend([tag::OTHER].iter().chain(bytes));
     out.reserve(16);
     match value {
@@ -195,8 +211,7 @@ pub fn encode(value: &Value, collation: Collation, out: &mut Vec<u8>) {
         Value::Decimal(number) => encode_decimal(number, out),
         Value::Real(number) => encode_float((*number).into(), out),
         Value::Double(number) => encode_float(*number, out),
-        Value::Text(text) if collation == Collation::Binary => encode_bytes(text.as_bytes(), out),
-        Value::Text(text) => encode_bytes(&collation.sort_key(text), out),
+        Value::Text(text) => encode_bytes(&sort_key(text), out),
         Value::Json(text) => encode_bytes(text.as_bytes(), out),
         Value::Bytes(bytes) => encode_bytes(bytes, out),
         Value::Enum(position, _) => other(&position.to_be_bytes(), out),
@@ -204,8 +219,8 @@ pub fn encode(value: &Value, collation: Collation, out: &mut Vec<u8>) {
         Value::Time(micros, _) | Value::Timestamp(micros, _) => other(&signed(*micros), out),
         Value::Interval(interval) => other(&(interval.length_us() ^ i128::MIN).to_be_bytes(), out),
         Value::Uuid(bytes) => other(bytes, out),
-        Value::Array(values) => encode_all(values.iter(), collation, out),
-        Value::Map(pairs) => encode_all(pairs.iter().flat_map(|(key, value)| [key, value]), collation, out),
+        Value::Array(values) => encode_all(values.iter(), sort_key, out),
+        Value::Map(pairs) => encode_all(pairs.iter().flat_map(|(key, value)| [key, value]), sort_key, out),
     }
 }
 
@@ -217,9 +232,9 @@ fn invert(bytes: &mut [u8]) {
     bytes.iter_mut().for_each(|byte| *byte = !*byte);
 }
 
-fn encode_all<'v>(values: impl Iterator<Item = &'v Value>, collation: Collation, out: &mut Vec<u8>) {
+fn encode_all<'v>(values: impl Iterator<Item = &'v Value>, sort_key: SortKey, out: &mut Vec<u8>) {
     out.push(tag::OTHER);
-    values.for_each(|value| encode(value, collation, out));
+    values.for_each(|value| encode_with(value, sort_key, out));
     out.push(0);
 }
 

@@ -1,8 +1,8 @@
 //! The ordered store of one node: its committed rows, index entries, sequences and schema.
 
-use crate::key::{IndexId, Key, checksum, encode};
+use crate::key::{IndexId, Key, checksum, encode_binary};
 use crate::program::Schema;
-use crate::value::{Collation, Row, bytes_of};
+use crate::value::{Row, bytes_of};
 use immutable_chunkmap::map::Map;
 use std::fmt;
 use std::ops::{Bound, RangeInclusive};
@@ -64,7 +64,7 @@ impl Stored {
     pub fn digest(&self, key: &Key) -> u64 {
         let mut bytes = key.bytes().to_vec();
         match &self.content {
-            Content::Row(row) => row.iter().for_each(|value| encode(value, Collation::Binary, &mut bytes)),
+            Content::Row(row) => row.iter().for_each(|value| encode_binary(value, &mut bytes)),
             Content::Pointer(_) => {}
             Content::Mark(mark) => bytes.extend(mark.write.to_be_bytes()),
             Content::Counter(last) => bytes.extend(last.to_be_bytes()),

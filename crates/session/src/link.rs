@@ -109,8 +109,8 @@ impl ShareLink {
 
     /// Encodes the run as a share link that records the given behaviour version of the simulator.
     pub fn encode_as_made(&self, behaviour: u16) -> Result<String, LinkError> {
-        let mut tree = serde_json::to_value(self).map_err(not_a_run)?;
-        drop_unused_raft(&mut tree, &serde_json::to_value(RaftSection::default()).map_err(not_a_run)?);
+        let mut tree = tree_of(self)?;
+        drop_unused_raft(&mut tree, &tree_of(&RaftSection::default())?);
         pack_as_made(&tree.to_string(), behaviour)
     }
 
@@ -206,6 +206,11 @@ fn drop_unused_raft(tree: &mut Value, defaults: &Value) {
         Value::Array(items) => items.iter_mut().for_each(|item| drop_unused_raft(item, defaults)),
         _ => {}
     }
+}
+
+/// Goes by way of text, because `serde_json::to_value` would add a second serializer of scenarios to the page's first download.
+fn tree_of(value: &impl Serialize) -> Result<Value, LinkError> {
+    document::parse_tree(&serde_json::to_string(value).map_err(not_a_run)?).map_err(not_a_run)
 }
 
 fn not_a_run(error: impl std::fmt::Display) -> LinkError {

@@ -5,8 +5,8 @@
 
 use faultline_engine::random::{bytes_hash, mix};
 use faultline_rows::answer::{Answer, Changed};
-use faultline_rows::key::encoded;
-use faultline_rows::value::{Collation, Row, Value};
+use faultline_rows::key::encode_binary;
+use faultline_rows::value::{Row, Value};
 use faultline_tables::request::Bound;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -29,7 +29,11 @@ pub struct Payloads {
 }
 
 fn digest_of(row: Option<&Row>) -> u64 {
-    row.map_or(0, |row| bytes_hash(&encoded(&Value::Array(Rc::clone(row)), Collation::Binary)))
+    row.map_or(0, |row| {
+        let mut bytes = Vec::new();
+        encode_binary(&Value::Array(Rc::clone(row)), &mut bytes);
+        bytes_hash(&bytes)
+    })
 }
 
 impl Payload {
