@@ -195,7 +195,7 @@ impl DeliveryChecker {
         Some(now.since(published.sent))
     }
 
-    /// Notes that a recipient will not ask for any message of its room up to a position.
+    /// Advances a recipient to `position`. It will not ask for the messages of its room that it has skipped.
     pub fn advanced(&mut self, recipient: u32, members: Range<u32>, position: u64) {
         let before = std::mem::replace(&mut self.recipients[recipient as usize].position, position);
         let Some(room) = self.rooms.get_mut(&members.start) else { return };

@@ -4,6 +4,7 @@
 //! older than another if it was acknowledged before the other was sent; for overlapping writes, the cluster's
 //! version order decides. Under last-write-wins with skewed clocks the two orders disagree, and real time
 //! wins, because that is what a user sees. `Watcher::ended` in `cluster` decides which operations get here.
+//! For SQL, `sql_history.rs` there also finds reads that miss an initial row, or a write of their own request.
 //!
 //! ```text
 //! write 1 ├────┤ack

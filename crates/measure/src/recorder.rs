@@ -60,7 +60,7 @@ pub struct Recorder {
     pub lacks_initial_row: bool,
     /// Set for the next read if it has missed a write of its own request, which no client has been told of yet.
     pub missed_in_request: Option<Stale>,
-    /// Number of stale reads that have missed no write, but such a row.
+    /// Number of stale reads that have missed an initial row of their table, and no write.
     pub missed_initial_rows: u64,
     /// Number of write requests whose individual row writes were each recorded separately, and so must not be
     /// counted again.

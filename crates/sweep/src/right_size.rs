@@ -87,8 +87,9 @@ pub struct Search {
     waiting: Vec<Waiting>,
     /// All configurations considered so far, including invalid ones.
     seen: Vec<Configuration>,
-    /// The current round's unassigned jobs, and the number of its jobs that have not finished.
+    /// The jobs of the current round that have not been handed out.
     to_hand_out: Vec<Job>,
+    /// The number of its jobs that have not finished.
     under_way: usize,
     is_exhausted: bool,
     is_narrowed_by_faults: bool,

@@ -16,9 +16,9 @@ pub enum Rules {
     Undecided,
     /// A request has failed before it had written its copies. Comparing all copies takes too long for each frame.
     CopiesMayDiffer,
-    /// With the number of index entries and copies that differ from their source.
+    /// This many index entries and copies differ from their source.
     CopiesDiffer(u64),
-    /// With the number of rows that the rule finds.
+    /// The rule finds this many rows.
     Broken(u64),
     /// With the number of rows that an operator's statement has deleted, and that have not been restored.
     RowsMissing(u64),

@@ -39,7 +39,7 @@ impl Traffic {
 /// Why a part makes a hop.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reason {
-    /// The request or event itself goes on.
+    /// The part forwards the request or event.
     Route,
     /// A request takes this hop in place of the part's previous route.
     Alternative,

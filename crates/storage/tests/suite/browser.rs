@@ -13,7 +13,7 @@ pub struct Browser {
 }
 
 impl Browser {
-    /// Returns a browser with these entries, whose keys lack `faultline-`.
+    /// Returns a browser that stores each entry under `faultline-KEY`.
     pub fn with(entries: &[(&str, Value)]) -> Browser {
         let mut browser = Browser::default();
         for (key, value) in entries {
