@@ -11,7 +11,6 @@ const { FAULTLINE_BEFORE: before, FAULTLINE_PROFILE: profile, FAULTLINE_ROUNDS: 
 const site = await serve({ folder: SITE });
 process.env.FAULTLINE_URL = process.env.FAULTLINE_DEEP_URL = site.url;
 const { launchBrowser, openPage, runCommandLine, withCores } = await import("./harness.mjs");
-const { benchHardening } = await import("./bench-harden.mjs");
 const { benchTraces } = await import("./bench-trace.mjs");
 
 const SHARE_OF_NATIVE_MIN = 0.7;
@@ -31,7 +30,6 @@ const share = await compare("video-views");
 await compare("count-views");
 await searches();
 await benchTraces(browser, site.url);
-await benchHardening(browser, site.url);
 
 await browser.close();
 if (share < SHARE_OF_NATIVE_MIN) console.error(`video-views has to keep ${100 * SHARE_OF_NATIVE_MIN} % of native speed.`);

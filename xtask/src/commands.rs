@@ -73,7 +73,10 @@ fn bench() -> Result<()> {
     site::build(&PageCompiler::set_up(Purpose::Hosts)?)?;
     plain_pages::write(&checkout::dist())?;
     process::run(&mut cargo(&["build", "--release", "--package", "faultline"]))?;
-    process::run(&mut browser_tests::script("bench-response.mjs", "release")?)?;
+    process::run(&mut cargo(&["bench", "--bench", "programs", "--", "--waits"]))?;
+    for script in ["bench-waits.mjs", "bench-response.mjs"] {
+        process::run(&mut browser_tests::script(script, "release")?)?;
+    }
     // These tests print the times on a slow connection.
     browser_tests::run(&["hosting"], "release", &[("FAULTLINE_LONG", "yes".into())])?;
     process::run(&mut browser_tests::script("bench.mjs", "release")?)
