@@ -28,7 +28,7 @@ Usage: cargo xtask COMMAND
                               --to-install as `cargo install` does: without Node.js
   package                     write the program with the site inside, and the site alone,
                               as two zips into target/package/
-  bench                       measure the page's speed against the command line's (docs/speed.md)
+  bench                       time every feature, on the command line and on the page (docs/speed.md)
   swarm --runs N [--seed S]   run N random simulations, the first from seed S (default 1)
   help                        print this
 
@@ -38,6 +38,7 @@ terminal, play stops there, and the other commands go on.
 
 Environment:
   FAULTLINE_KEEP_NAMES        if set, functions of the page keep their names, for a profiler
+  FAULTLINE_SLICE=K/N         run the Kth of N slices of the long parts hardening and calibration
   FAULTLINE_CHROMIUM, FAULTLINE_FIREFOX, FAULTLINE_WEBKIT_DRIVER
                               the browsers that the page's tests run in
 
@@ -271,8 +272,8 @@ mod tests {
         assert_eq!(parsed("test"), Ok(Command::Test { tier: Tier::Main, browser: true }));
         assert_eq!(parsed("test --all"), Ok(Command::Test { tier: Tier::All, browser: true }));
         assert_eq!(parsed("test --long"), Ok(Command::LongTest(PARTS.iter().collect())));
-        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[4], &PARTS[0]])));
-        let without_browser = PARTS[..4].iter().chain(&PARTS[10..]).collect();
+        assert_eq!(parsed("test --long site content"), Ok(Command::LongTest(vec![&PARTS[6], &PARTS[0]])));
+        let without_browser = PARTS[..6].iter().chain(&PARTS[12..]).collect();
         assert_eq!(parsed("test --long --no-browser"), Ok(Command::LongTest(without_browser)));
         assert_eq!(parsed("test --page learn"), Ok(Command::PageTest(vec!["learn".to_owned()])));
         assert_eq!(parsed("package"), Ok(Command::Package));
@@ -292,7 +293,7 @@ mod tests {
             ("play --port 0", "a port from 1 to 65535"),
             ("play --port 70000", "a port from 1 to 65535"),
             ("test browser", "--no-browser"),
-            ("test --long seed", "content, seeds, calibration, twins, site"),
+            ("test --long seed", "content, interviews, hardening, seeds, calibration, twins, site"),
             ("build --fast", "--quick"),
             ("build=1", "play, test, build, swarm"),
             ("test --no-browser=yes", "yes"),

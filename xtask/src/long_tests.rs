@@ -13,11 +13,14 @@ use crate::{
     browser_tests, browsers, checkout, dependencies, installing, plain_pages, process, site, trunk, twins,
 };
 
-/// Name filters for the tests that play all bundled content, or check a bundled scenario's claims.
-const CONTENT: [&str; 2] = ["all_content_", "_scenarios::"];
-
-/// The name filter for the tests that run thousands of fault schedules on bundled designs.
-const CALIBRATION: &str = "::calibration_";
+/// Name filters for the native tests of a part. A test belongs to the first part with a filter that it matches, or else
+/// to `seeds`.
+const FILTERS: [(&str, &[&str]); 4] = [
+    ("calibration", &["::calibration_"]),
+    ("interviews", &["interview::all_content_", "review::all_content_", "data_model::all_content_"]),
+    ("hardening", &["cheapest::", "cures::", "generated::"]),
+    ("content", &["all_content_", "_scenarios::"]),
+];
 
 /// One named suite of the long tests.
 #[derive(Debug)]
@@ -34,28 +37,37 @@ impl PartialEq for Part {
     }
 }
 
-/// The suites of the long tests. The first three together cover all native tests, so that none is left out.
-pub static PARTS: [Part; 12] = [
+/// The suites of the long tests. The first five together cover all native tests, so that none is left out.
+pub static PARTS: [Part; 14] = [
     Part {
         name: "content",
-        about: "every lesson, challenge, incident, interview and scenario is played",
+        about: "every lesson, level, challenge, incident and scenario is played",
         needs_browser: false,
-        run: || process::run(long_native_tests().args(CONTENT)),
+        run: || native("content"),
+    },
+    Part {
+        name: "interviews",
+        about: "the sample answers of every interview are judged",
+        needs_browser: false,
+        run: || native("interviews"),
+    },
+    Part {
+        name: "hardening",
+        about: "generated and published designs are hardened",
+        needs_browser: false,
+        run: || native("hardening"),
     },
     Part {
         name: "seeds",
         about: "all other native tests, the slow ones too, with many seeds",
         needs_browser: false,
-        run: || {
-            let skipped = CONTENT.into_iter().chain([CALIBRATION]).flat_map(|name| ["--skip", name]);
-            process::run(long_native_tests().args(skipped))
-        },
+        run: || native("seeds"),
     },
     Part {
         name: "calibration",
-        about: "model answers, earlier editions of questions and good designs hold against thousands of schedules (hours)",
+        about: "model answers, earlier editions of questions, labs' mutants and good designs face thousands of schedules (hours)",
         needs_browser: false,
-        run: || process::run(long_native_tests().arg(CALIBRATION)),
+        run: || native("calibration"),
     },
     Part {
         name: "twins",
@@ -107,6 +119,13 @@ pub static PARTS: [Part; 12] = [
 pub fn run(parts: &[&Part], steps: &mut Steps) -> Result<()> {
     let results: Vec<Result<()>> = parts.iter().map(|part| steps.run(part.name, part.run)).collect();
     results.into_iter().collect()
+}
+
+/// Runs the native tests of a part.
+fn native(part: &str) -> Result<()> {
+    let own = FILTERS.iter().filter(|(name, _)| *name == part).flat_map(|(_, filters)| *filters);
+    let earlier = FILTERS.iter().take_while(|(name, _)| *name != part).flat_map(|(_, filters)| *filters);
+    process::run(long_native_tests().args(own).args(earlier.flat_map(|filter| ["--skip", filter])))
 }
 
 /// Returns the command that runs the native tests, including the ignored ones. Further arguments filter them.

@@ -3,6 +3,7 @@
 mod conversion;
 pub mod raft_safety;
 pub mod seeds;
+pub mod slices;
 pub mod small_world;
 
 /// Returns the time and the index of each fault twice, for its beginning and its end, in time order.

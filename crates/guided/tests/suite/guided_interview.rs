@@ -52,7 +52,7 @@ fn is_good(name: &str) {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_counting_views_is_won_by_strong_answers_and_lost_where_the_text_says() {
     is_good("count-video-views");
 }

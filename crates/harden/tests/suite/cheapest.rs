@@ -117,7 +117,7 @@ fn catalogue(design: &Design) -> Vec<Change> {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn brute_force_finds_no_much_cheaper_design() {
     let small = runnable_sketches()
         .map(|wires| (design(&wires), wires))

@@ -60,7 +60,7 @@ fn retries_of_writes_come_with_idempotency_keys_for_providers() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn a_queue_becomes_a_log_and_the_result_does_not_depend_on_the_threads() {
     let file = design("people>app app>db app>queue queue>workers workers>mail");
     let [one, three] =
@@ -78,7 +78,7 @@ fn a_queue_becomes_a_log_and_the_result_does_not_depend_on_the_threads() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn under_a_partition_no_design_is_both_available_and_linearizable() {
     let mut file = design("people>ring");
     file["workload"] = json!({"rate_per_s": 30, "reads": 0.7, "keys": 50, "clients": 6});
@@ -228,7 +228,7 @@ fn deselecting_a_fix_drops_the_fixes_for_the_part_that_it_creates() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn a_dual_write_of_one_kind_of_data_gets_an_outbox() {
     let mut file = design("people>app");
     file["workload"] = json!({"rate_per_s": 40, "keys": 200, "data": {"posts": {}, "feeds": {}},
@@ -283,7 +283,7 @@ fn a_counterexample_that_does_not_recur_adds_no_fix() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn a_store_in_memory_that_must_answer_and_lose_nothing_gets_no_asynchronous_replica() {
     let hardening = hardened(request(&design("people>app app>cache"), &[NO_LOSS, ANSWERED], "one-crash"), 2);
     assert!(fixes(&hardening, 0).contains(&(Fix::DatabaseInstead, "cache".to_string())));
@@ -304,7 +304,7 @@ fn a_query_that_scans_gets_its_index() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn workers_timestamp_their_writes_so_that_one_from_behind_a_partition_cannot_win() {
     let mut file = design("people>log workers>log workers>ring");
     file["seed"] = 77.into();

@@ -10,6 +10,7 @@ use faultline_scenario::Scenario;
 use faultline_scenario::idle::without_idle;
 use faultline_search::{Search, SearchRequest, judge};
 use faultline_test_runs::sketches::sketch;
+use faultline_test_worlds::slices::slice;
 use serde_json::{Value, json};
 
 /// Maximum number of parts in a generated design. Larger designs only repeat the same parts.
@@ -97,7 +98,7 @@ fn failures(designs: impl Iterator<Item = (String, Value)>, promises: &[&str], m
         println!("  FAILED {failure}");
         Some(format!("{name}: {failure}"))
     };
-    designs.filter_map(failed).collect()
+    slice(designs).filter_map(failed).collect()
 }
 
 fn named(wires: String) -> (String, Value) {
@@ -105,12 +106,9 @@ fn named(wires: String) -> (String, Value) {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn a_hundred_generated_designs_hold_against_one_crash_apart_from_the_listed_ones() {
-    let number = |name: &str, usual: usize| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
-    let designs =
-        runnable_sketches().take(number("FAULTLINE_DESIGNS", 100)).skip(number("FAULTLINE_FIRST_DESIGN", 0));
-    let failed = failures(designs.map(named), &[NO_LOSS, ANSWERED], "one-crash");
+    let failed = failures(runnable_sketches().take(100).map(named), &[NO_LOSS, ANSWERED], "one-crash");
     let is_known =
         |failure: &&String| NOT_REPAIRED.iter().any(|wires| failure.starts_with(&format!("{wires}: ")));
     let new = Vec::from_iter(failed.iter().filter(|failure| !is_known(failure)));
@@ -121,7 +119,7 @@ fn a_hundred_generated_designs_hold_against_one_crash_apart_from_the_listed_ones
 /// design can accept their writes during the partition, which lasts more than half of the run. Designs with
 /// an object store are skipped: it lives in one zone, and no fix makes it reachable across a partition.
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn a_sample_of_generated_designs_holds_against_one_zone() {
     let busier = |wires: String| {
         let (name, mut file) = named(wires);
@@ -150,7 +148,7 @@ fn a_pause_that_ends_just_before_a_time_out_is_found_though_few_requests_meet_it
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn a_design_with_a_cdn_gets_the_fix_that_gives_it_a_margin() {
     let file = faultline_test_runs::input("verdicts/29-undecided-too-early");
     assert_eq!(failure(request(&file, &[NO_LOSS, ANSWERED], "one-crash")), None);
@@ -158,7 +156,7 @@ fn a_design_with_a_cdn_gets_the_fix_that_gives_it_a_margin() {
 
 /// Hardening need not find a repair here. [`failure`] panics if it calls a design held that another seed breaks.
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn whatever_held_survives_other_seeds_for_data_answers_and_latency() {
     let mut held = 0;
     for (index, wires) in runnable_sketches().skip(100).take(18).enumerate() {
@@ -201,7 +199,7 @@ fn published(architecture: &Value) -> (String, Value) {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long seeds"]
+#[ignore = "cargo xtask test --long hardening"]
 fn the_published_architectures_hold_against_one_crash() {
     let all: Vec<Value> =
         serde_json::from_str(include_str!("../../../../tests/architectures/published.json")).unwrap();

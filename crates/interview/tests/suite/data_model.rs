@@ -382,7 +382,7 @@ fn bundled_questions_have_samples_and_every_dive_ends_with_a_check() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_samples_of_data_models_are_judged_as_stated() {
     for question in all() {
         assert_eq!(

@@ -88,19 +88,19 @@ fn the_first_question_tells_three_candidates_apart() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_easy_questions_tell_three_candidates_apart() {
     level_holds(Level::Easy);
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_medium_questions_tell_three_candidates_apart() {
     level_holds(Level::Medium);
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_hard_questions_tell_three_candidates_apart() {
     level_holds(Level::Hard);
 }
@@ -332,7 +332,7 @@ fn in_a_former_edition_few_ticked_points_lower_the_rating() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_lost_payments_outweigh_a_near_miss_and_their_repair_is_named() {
     let (question, mut results) = (question("former/payment-3"), Results::default());
     let mut attempt = Candidate::Strong.attempt(&question, 0, &mut results);

@@ -12,6 +12,7 @@ use faultline_interview::question::{Question, former_file};
 use faultline_interview::verdict::Assessment;
 use faultline_judge::rules::merged;
 use faultline_judge::work::Results;
+use faultline_test_worlds::slices::slice;
 use serde_json::{Value, json};
 
 use super::interview::{question, text};
@@ -53,7 +54,7 @@ fn every_question_asks_for_api_tables_and_key_and_keeps_its_earlier_editions_and
 #[test]
 #[ignore = "cargo xtask test --long calibration"]
 fn calibration_earlier_editions_still_tell_three_candidates_apart() {
-    for (_, file) in all().iter().flat_map(former) {
+    for (_, file) in slice(all().iter().flat_map(former)) {
         assert_eq!(disproved(&question(&file), &text(&file), &mut Results::default()), [], "{file}");
     }
 }

@@ -175,7 +175,7 @@ fn a_load_balancer_without_health_checks_lacks_a_number() {
 }
 
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_model_architectures_with_default_numbers_are_not_wrong() {
     let mut wrong = Vec::new();
     for question in all() {
@@ -228,7 +228,7 @@ fn stays_wrong(question: &Question, drawing: &Value, results: &mut Results) -> (
 
 /// `FAULTLINE_QUESTIONS` can list the questions to try, separated by commas.
 #[test]
-#[ignore = "cargo xtask test --long content"]
+#[ignore = "cargo xtask test --long interviews"]
 fn all_content_classic_mistakes_stay_wrong_whatever_durations_are_named() {
     let chosen = std::env::var("FAULTLINE_QUESTIONS").map(|names| names.split(',').map(question).collect());
     let mut excused = Vec::new();

@@ -21,6 +21,7 @@ use faultline_learn::lesson::Lesson;
 use faultline_learn::walkthrough::steps;
 use faultline_learn::walkthroughs::WALKTHROUGHS;
 use faultline_scenario::design::Design;
+use faultline_test_worlds::slices::slice;
 use serde_json::{Value, json};
 
 /// A question with only some of its judged requirements, and without deep dives.
@@ -262,7 +263,7 @@ fn a_model_answer_that_breaks_its_own_requirement_is_reported() {
 fn calibration_model_answers_hold_against_1000_schedules_and_classic_mistakes_are_caught() {
     // This takes hours of processor time, and goes on long after the other tests have left the cores.
     let threads = std::thread::available_parallelism().map_or(1, usize::from);
-    for question in all() {
+    for question in slice(all()) {
         let Calibration { problems, mistakes } =
             Calibration::of(&question, 1_000, &mut Results::with_threads(threads));
         assert!(problems.is_empty(), "{}:\n{}", question.name, problems.join("\n"));

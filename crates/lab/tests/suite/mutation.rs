@@ -4,10 +4,11 @@
 //! `FAULTLINE_MUTANTS` selects the mutants whose names contain it.
 
 use crate::lab_file;
-use crate::mutants::mutants;
+use crate::mutants::{Mutant, mutants};
 use faultline_lab::{Check, Lab, work};
 use faultline_learn::lab::solutions::expectations;
 use faultline_learn::lab::{LABS, LabFile};
+use faultline_test_worlds::slices::slice;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Most mutants break early in some step, so all steps first get a short search, which is a prefix of the whole one.
@@ -53,22 +54,23 @@ fn check_survivors(name: &str) {
     let filter = std::env::var("FAULTLINE_MUTANTS").unwrap_or_default();
     let listed: BTreeMap<String, BTreeMap<String, String>> =
         serde_json::from_str(&lab_file("survivors.json")).unwrap();
+    let solutions = solutions(name);
+    let all = Vec::from_iter(solutions.iter().flat_map(|(step, steps)| {
+        let named = move |mutant: Mutant| (format!("{step} {}", mutant.name), mutant.source, steps);
+        mutants(&steps[0].source).into_iter().map(named)
+    }));
+    let mut untried = BTreeSet::from_iter(all.iter().map(|(mutant, ..)| mutant));
     let (mut count, mut survivors) = (0, BTreeSet::new());
-    for (step, steps) in solutions(name) {
-        for mutant in mutants(&steps[0].source) {
-            let mutant_name = format!("{step} {}", mutant.name);
-            if !mutant_name.contains(&filter) {
-                continue;
-            }
-            count += 1;
-            let has_survived = survives(&steps, &mutant.source);
-            println!("{name}: {mutant_name}: {}", if has_survived { "survives" } else { "broken" });
-            survivors.extend(has_survived.then_some(mutant_name));
-        }
+    for (mutant, source, steps) in slice(&all).filter(|(mutant, ..)| mutant.contains(&filter)) {
+        count += 1;
+        untried.remove(mutant);
+        let has_survived = survives(steps, source);
+        println!("{name}: {mutant}: {}", if has_survived { "survives" } else { "broken" });
+        survivors.extend(has_survived.then(|| mutant.clone()));
     }
     println!("{name}: {count} mutants, {} survive", survivors.len());
     let listed =
-        listed.get(name).into_iter().flat_map(BTreeMap::keys).filter(|mutant| mutant.contains(&filter));
+        listed.get(name).into_iter().flat_map(BTreeMap::keys).filter(|mutant| !untried.contains(mutant));
     assert_eq!(survivors, listed.cloned().collect(), "the survivors differ from tests/labs/survivors.json");
 }
 

@@ -10,6 +10,7 @@ use faultline_search::remedies::{Remedy, remedies};
 use faultline_search::rig::{Done, Job, Rig};
 use faultline_search::setup::{SearchSetup, end_ms};
 use faultline_search::{Pass, Search, SearchRequest, find, judge};
+use faultline_test_worlds::slices::slice;
 use proptest::prelude::*;
 use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
@@ -51,7 +52,7 @@ fn every_breakable_design_is_broken_by_one_of_the_first_guesses() {
 }
 
 fn good_designs_hold(pass: Pass, guesses: u32) {
-    for request in quests(GOOD, 1) {
+    for request in slice(quests(GOOD, 1)) {
         let title = request.scenario.title.clone();
         let mut search =
             Search::new(SearchRequest { schedules: guesses, pass, ..request }).expect("it can be searched");
