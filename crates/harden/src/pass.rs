@@ -251,8 +251,15 @@ impl Tester {
                 }
             }
             seeds = total;
-            // More runs cannot show a margin if the mean is already half of what is allowed.
-            if narrow_margins(&trial, &others).iter().all(|(_, used)| *used > 0.5) {
+            let narrow = narrow_margins(&trial, &others);
+            let is_settled = if narrow.is_empty() {
+                // One long stall delays many requests at once, so a few runs with low counts do not show a margin.
+                !others.iter().chain([&trial]).any(has_slow_requests)
+            } else {
+                // More runs cannot show a margin if the mean is already half of what is allowed.
+                narrow.iter().all(|(_, used)| *used > 0.5)
+            };
+            if is_settled {
                 break;
             }
         }
@@ -263,6 +270,14 @@ impl Tester {
         }
         trial
     }
+}
+
+/// Whether a request of a run took longer than a latency promise allows.
+fn has_slow_requests(trial: &Trial) -> bool {
+    trial
+        .promises
+        .iter()
+        .any(|judged| matches!(judged.promise, Promise::P99Below { .. }) && judged.budget.is_some())
 }
 
 /// Returns the index of each promise of a near miss for which its reruns show no margin, with the share of the error budget
